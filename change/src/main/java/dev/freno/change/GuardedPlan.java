@@ -32,7 +32,6 @@ public final class GuardedPlan {
         SchemaGuard schema = new SchemaGuard(connection, dialect, plan);
         // The guard cannot notice a migration that ended just before its creation. A move would then lose data.
         return new GuardedPlan(
-                plan.copying().copiesAndDeletes() ? ChangePlan.of(connection, dialect, plan.job(), flags) : plan,
-                schema);
+                plan.copying().movesRows() ? ChangePlan.of(connection, dialect, plan.job(), flags) : plan, schema);
     }
 }

@@ -56,7 +56,7 @@ record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
         String table = plan.key().table();
         if (plan.kind() instanceof JobKind.WithCondition job) {
             ChangeWithWhereClause rows = job.rows();
-            return job instanceof JobKind.Move || !rows.hasChildren()
+            return plan.copying().movesRows() || !rows.hasChildren()
                     ? List.of()
                     : new CascadeReport(transactions, table, job instanceof JobKind.ChildrenFirstDelete)
                             .describeCascades(new CascadeReport.ParentRows(rows.from(), rows.alias(), rows.where()));

@@ -66,7 +66,7 @@ final class SchemaGuard {
             family.childTables().tables().forEach(member -> names.add(member.table()));
         }
         this.tables = List.copyOf(names);
-        this.isMove = plan.copying().copiesAndDeletes();
+        this.isMove = plan.copying().movesRows();
         this.isPlainPurge = plan.kind() instanceof JobKind.Delete delete
                 && !delete.rows().analysis().readsOtherRows();
         this.watchesForeignKeys = plan.isDelete() && !(dialect instanceof PostgreSqlDialect);

@@ -77,8 +77,10 @@ class StatementsPageTest {
             new Section(
                     "Counts and sums by group",
                     """
-                    A copy may group by other columns than the key if it adds each chunk's `COUNT` or `SUM` to the stored value. The
-                    target needs a unique key on the grouped columns. A sum must be exact and never `NULL`: write `COALESCE(SUM(cost), 0)`.
+                    A copy may group by other columns than the key if it adds each chunk's `COUNT` or `SUM` to the stored value, or
+                    combines a `MAX` with `GREATEST`, or a `MIN` with `LEAST`. The target needs a unique key on the grouped columns. A sum
+                    must be exact and never `NULL`: write `COALESCE(SUM(cost), 0)`. To sum up rows and then delete them, write a
+                    [move](#moves) with this `INSERT`.
                     """,
                     "INSERT INTO totals SELECT customer, count(*) FROM orders GROUP BY customer ON CONFLICT (customer) DO UPDATE SET total = totals.total + excluded.total",
                     "INSERT INTO totals SELECT customer, count(*) FROM orders GROUP BY customer ON DUPLICATE KEY UPDATE total = totals.total + VALUES(total)"),
@@ -88,6 +90,9 @@ class StatementsPageTest {
                     An `INSERT … SELECT` that is directly followed by a `DELETE` with the same condition is a move, if both name the same
                     table and have no join. Write the table and the condition in the same way in both statements. Each chunk copies and
                     deletes its rows in one transaction.
+
+                    A move must not lose child rows, so freno refuses a cascade. It allows the cascade if the `INSERT` only adds up sums,
+                    or writes tombstones: the key and one more column, or up to three more if that omits half of the table's columns.
                     """,
                     "INSERT INTO copies SELECT * FROM orders WHERE state = 'old'; DELETE FROM orders WHERE state = 'old'",
                     "WITH gone AS (DELETE FROM orders WHERE state = 'old' RETURNING *) INSERT INTO copies SELECT * FROM gone"),

@@ -7,6 +7,7 @@ import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.syntax.SqlStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -54,8 +55,11 @@ public final class MoveWriter {
                     + deleted.rows() + " deleted. A trigger or row level security keeps the others in the table");
         }
         // The server counts an archive row that a REPLACE overwrites as one more affected row, and as a deleted row.
-        long deletedInAll = dialect.rowsDeletedBySession(connection) - deletedBefore - (copied.rows() - rows);
+        boolean replaces = plan.statements().get(0).tree() instanceof SqlStatement.Insert insert && insert.isReplace();
+        long overwritten = replaces ? Math.max(0, copied.rows() - rows) : 0;
+        long deletedInAll = dialect.rowsDeletedBySession(connection) - deletedBefore - overwritten;
         if (!plan.triggers().areAllowed()
+                && plan.copying().movesRows()
                 && deletedInAll > rows
                 && deletedInAll
                         > rows

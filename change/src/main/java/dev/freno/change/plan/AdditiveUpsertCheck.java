@@ -1,5 +1,7 @@
 package dev.freno.change.plan;
 
+import static dev.freno.change.plan.GroupedUpsert.normalize;
+
 import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.Routine;
@@ -14,8 +16,8 @@ import dev.freno.change.syntax.Node;
 import dev.freno.change.syntax.QueryBody;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.QueryBody.SelectItem;
-import dev.freno.change.syntax.Span;
-import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.RowChange;
+import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.SqlStatement.Assignment;
 import dev.freno.change.syntax.SqlStatement.Insert;
 import dev.freno.change.syntax.TableSource;
@@ -28,16 +30,20 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Checks the one form of grouping in which a group may span several chunks: an upsert that adds each chunk's sums to
- * the stored sums.
+ * the stored sums, or keeps the greater or the lesser of the two values.
  *
  * <pre>{@code
  * INSERT INTO totals SELECT customer, COUNT(*) FROM orders GROUP BY customer
@@ -49,53 +55,30 @@ final class AdditiveUpsertCheck {
             Set.of(Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT);
     private static final Set<Integer> DECIMAL_TYPES = Set.of(Types.DECIMAL, Types.NUMERIC);
 
+    private static final Set<Integer> TIME_TYPES =
+            Set.of(Types.DATE, Types.TIME, Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE);
+
+    /** Matches what may stand around a sum, with {@code #} in place of the sum: a default of zero, and one cast. */
+    private static final Pattern AROUND_SUM =
+            Pattern.compile("(?i)(CAST\\(|\\(|COALESCE\\(|IFNULL\\()*#(?<before>(,0\\)|\\))*)"
+                    + "(?<cast>(::|AS)\\w+(\\(\\d+(,\\d+)?\\))?)?(?<after>(,0\\)|\\))*)");
+
     private final Connection connection;
     private final Dialect dialect;
+    private final GroupedUpsert upsert;
     private final Insert insert;
     private final Select select;
     private final AggregateFinder aggregates;
     private final SqlTemplate sql;
 
-    AdditiveUpsertCheck(
-            Connection connection, Dialect dialect, Insert insert, Select select, AggregateFinder aggregates) {
+    AdditiveUpsertCheck(Connection connection, Dialect dialect, GroupedUpsert upsert, AggregateFinder aggregates) {
         this.connection = connection;
         this.dialect = dialect;
-        this.insert = insert;
-        this.select = select;
+        this.upsert = upsert;
+        this.insert = upsert.insert();
+        this.select = upsert.select();
         this.aggregates = aggregates;
         this.sql = insert.span().source();
-    }
-
-    /** Whether a statement inserts the rows of this query directly, and each of its assignments adds the new value. */
-    static boolean isCandidate(Insert insert, Select select) {
-        SqlStatement.Upsert upsert = insert.upsert();
-        return upsert != null
-                && upsert.where() == null
-                && !upsert.assignments().isEmpty()
-                && upsert.assignments().stream().allMatch(assignment -> addsNewValue(insert, assignment))
-                && select.equals(insert.source().select())
-                && select.having() == null
-                && select.items().stream().noneMatch(SelectItem::isStar)
-                && insert.descendants(With.class).isEmpty();
-    }
-
-    private static boolean addsNewValue(Insert insert, Assignment assignment) {
-        String column = Pattern.quote(assignment.columns().get(0).last());
-        String stored = "(" + Pattern.quote(insert.target().qualifier()) + "\\.)?" + column;
-        String added = "(VALUES\\(" + column + "\\)|EXCLUDED\\." + column + ")";
-        return assignment.columns().size() == 1
-                && assignment.subscripts().isEmpty()
-                && normalize(assignment.value())
-                        .matches("(?i)" + stored + "\\+" + added + "|" + added + "\\+" + stored);
-    }
-
-    private static String normalize(Expression value) {
-        Span span = value.span();
-        return IntStream.range(span.start(), span.end())
-                .mapToObj(i -> span.source().tokens.get(i).kind() == Token.Kind.NAME
-                        ? span.source().qualifiedNameAt(i).get(0)
-                        : span.source().textOfTokenRange(i, i + 1))
-                .collect(Collectors.joining());
     }
 
     /** Returns why the chunks' results might not add up to the plain statement's result; empty if they always do. */
@@ -105,17 +88,36 @@ final class AdditiveUpsertCheck {
         List<String> columns = insert.columns().isEmpty()
                 ? List.copyOf(Sql.readColumnTypes(connection, table).keySet())
                 : insert.columns().stream().map(Name::text).toList();
-        Set<String> added = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        Objects.requireNonNull(insert.upsert())
-                .assignments()
-                .forEach(assignment -> added.add(assignment.columns().get(0).last()));
-        String trigger = findTriggerOnColumns(table, added);
+        Map<String, Assignment> assignments = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (Assignment assignment : upsert.assignments()) {
+            if (assignments.put(assignment.columns().get(0).last(), assignment) != null) {
+                return assignment.columns().get(0).text() + " is assigned twice";
+            }
+        }
+        Set<String> summed = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        assignments.forEach((column, assignment) -> {
+            if (!GroupedUpsert.isClock(assignment.value().text())) {
+                summed.add(column);
+            }
+        });
+        String trigger = findTriggerOnColumns(table, summed);
         if (!trigger.isEmpty()) {
             return "the trigger " + trigger + " would see the partial sums of each chunk";
         }
         Catalog catalog = Catalog.of(connection, dialect);
         for (Catalog.ColumnDefinition column : catalog.columns(catalog.resolveExisting(table))) {
             boolean isListed = columns.stream().map(sql::unquoteIdentifier).anyMatch(column.name()::equalsIgnoreCase);
+            Assignment assignment = assignments.get(column.name());
+            boolean getsTimeEitherWay = assignment != null
+                    && GroupedUpsert.isClock(assignment.value().text())
+                    && GroupedUpsert.isClock(column.defaultValue())
+                    && columns.stream()
+                            .limit(upsert.items().size())
+                            .map(sql::unquoteIdentifier)
+                            .noneMatch(column.name()::equalsIgnoreCase);
+            if (getsTimeEitherWay) {
+                assignments.remove(column.name());
+            }
             if (column.isSetOnUpdate()
                     && column.generation().isEmpty()
                     && !isListed
@@ -125,11 +127,12 @@ final class AdditiveUpsertCheck {
             }
         }
         Set<String> grouped = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        for (int i = 0; i < select.items().size(); i++) {
-            Expression value = select.items().get(i).value();
+        for (int i = 0; i < upsert.items().size(); i++) {
+            Expression value = upsert.items().get(i).value();
             String column = i < columns.size() ? sql.unquoteIdentifier(columns.get(i)) : "";
-            String obstacle = added.remove(column)
-                    ? findObstacleInSum(value, table, columns.get(i))
+            Assignment assignment = assignments.remove(column);
+            String obstacle = assignment != null
+                    ? findObstacleInAssignment(assignment, upsert.items().get(i), table, columns.get(i))
                     : aggregates.containsAggregate(List.of(value)) ? value.text() + " is not added up" : "";
             if (!obstacle.isEmpty()) {
                 return obstacle;
@@ -138,8 +141,8 @@ final class AdditiveUpsertCheck {
                 grouped.add(column);
             }
         }
-        if (!added.isEmpty()) {
-            return "the SELECT has no sum for " + String.join(", ", added);
+        if (!assignments.isEmpty()) {
+            return "the SELECT has no sum for " + String.join(", ", assignments.keySet());
         }
         boolean hasKey = UniqueKeyFinder.findAll(connection, dialect, table).stream()
                 .anyMatch(key -> key.stream().map(sql::unquoteIdentifier).allMatch(grouped::contains));
@@ -147,6 +150,39 @@ final class AdditiveUpsertCheck {
                 ? ""
                 : insert.target().name().text() + " has no unique key on the grouped columns that is NOT NULL, so each"
                         + " chunk could insert its own row for a group";
+    }
+
+    private String findObstacleInAssignment(Assignment assignment, SelectItem item, String table, String column)
+            throws SQLException {
+        Expression value = item.value();
+        String unknown = assignment.text() + " neither adds the new value, nor keeps the GREATEST or LEAST of the two";
+        return switch (upsert.classify(assignment, item)) {
+            case SUM -> findObstacleInSum(value, table, column);
+            case MAXIMUM -> findObstacleInExtreme(value, "MAX", table, column);
+            case MINIMUM -> findObstacleInExtreme(value, "MIN", table, column);
+            case REPLACEMENT -> GroupedUpsert.isConstantOrClock(value) ? "" : unknown;
+            case UNKNOWN -> unknown;
+        };
+    }
+
+    /** The stored value must sort as the original does, which text with another collation would not. */
+    private String findObstacleInExtreme(Expression value, String function, String table, String column)
+            throws SQLException {
+        Call call = value.asCall();
+        if (call == null || !call.isNamed(function)) {
+            return value.text() + " is not a plain " + function;
+        }
+        Expression argument = value.argumentsOf(call).get(0);
+        NumberType source = readType(argument.text(), select.fromText());
+        String order = readType(column, table).order();
+        if (order.isEmpty() || !order.equals(source.order())) {
+            return value.text() + " and " + column + " are not both numbers, or both times of the same type";
+        }
+        // Only PostgreSQL's GREATEST and LEAST ignore NULL.
+        return sql.isPostgres()
+                        || (select.groupBy() != null && !findType(argument).isNullable())
+                ? ""
+                : value.text() + " can be NULL for one chunk, which would make the result NULL";
     }
 
     /** Names a trigger that may use one of the columns; empty if there is none. */
@@ -178,26 +214,40 @@ final class AdditiveUpsertCheck {
     }
 
     private String findObstacleInSum(Expression value, String table, String column) throws SQLException {
-        Expression sum = withoutDefaultOfZero(value);
-        Call call = sum.asCall();
-        boolean isSum = call != null && call.isNamed("SUM");
-        if (call == null
-                || !(isSum || call.isNamed("COUNT"))
-                || sql.tokenEquals(call.arguments().start(), "DISTINCT")) {
-            return value.text() + " is neither a plain SUM nor a plain COUNT";
+        String unknown = value.text() + " is neither a plain SUM nor a plain COUNT";
+        Call call = value.calls().stream()
+                .filter(aggregate -> aggregate.isNamed("SUM") || aggregate.isNamed("COUNT"))
+                .findFirst()
+                .orElse(null);
+        if (call == null || sql.tokenEquals(call.arguments().start(), "DISTINCT")) {
+            return unknown;
         }
-        if (!isSum) {
-            return "";
+        int end = call.span().end();
+        boolean hasFilter = end < value.span().end() && sql.tokens.get(end).matches("FILTER");
+        Matcher around = AROUND_SUM.matcher(normalize(
+                        value.part(value.span().start(), call.span().start())) + "#"
+                + normalize(value.part(
+                        hasFilter ? sql.findClosingParenthesis(end + 1) + 1 : end,
+                        value.span().end())));
+        if (!around.matches()) {
+            return unknown;
         }
-        Expression summand = sum.argumentsOf(call).get(0);
+        int scaleOfCast = around.group("cast") == null
+                ? Integer.MAX_VALUE
+                : readType(value.text(), select.fromText()).scale();
+        if (call.isNamed("COUNT")) {
+            return scaleOfCast < 0 ? unknown : "";
+        }
+        Expression summand = value.argumentsOf(call).get(0);
         NumberType source = findType(withoutDefaultOfZero(summand));
         boolean isSummandNeverNull = !withoutDefaultOfZero(summand).equals(summand) || !source.isNullable();
-        if (sum.equals(value) && !(isSummandNeverNull && select.groupBy() != null)) {
+        boolean hasDefault = (around.group("before") + around.group("after")).contains(",0");
+        if (!hasDefault && !(isSummandNeverNull && !hasFilter && select.groupBy() != null)) {
             return value.text() + " can be NULL for one chunk, which would make the total NULL. Write COALESCE("
                     + value.text() + ", 0), which stores 0 for a group without values";
         }
         NumberType target = readType(column, table);
-        return source.scale() < 0 || source.scale() > target.scale()
+        return source.scale() < 0 || source.scale() > Math.min(target.scale(), scaleOfCast)
                 ? value.text() + " could be rounded in each chunk. Give " + column
                         + " a decimal type that holds the exact sum, or cast the" + " summand to the type of " + column
                         + ", which rounds each row instead of the sum"
@@ -213,17 +263,31 @@ final class AdditiveUpsertCheck {
         return arguments.size() == 2 && arguments.get(1).text().equals("0") ? arguments.get(0) : value;
     }
 
-    /** The number of decimal places is -1 for a type whose sums depend on their order, such as {@code FLOAT}. */
-    private record NumberType(int scale, boolean isNullable) {}
+    /**
+     * The type of a value that is summed up or compared.
+     *
+     * @param scale the number of decimal places; -1 for a type whose sums depend on their order, such as {@code FLOAT}
+     * @param order the same text for types that sort alike; empty for a type that is neither a number nor a time
+     */
+    private record NumberType(int scale, boolean isNullable, String order) {
+        NumberType(int scale, boolean isNullable) {
+            this(scale, isNullable, "");
+        }
+    }
 
     /**
      * Determines the type of a summand. PostgreSQL reports neither the decimal places of {@code price * quantity} nor
      * whether it can be NULL, so sums and products of columns and numbers are computed from their operands.
      */
     private NumberType findType(Expression summand) throws SQLException {
-        String from = select.from().stream().map(Node::text).collect(Collectors.joining(", "));
-        boolean hasOnlyInnerJoins = select.factors().stream()
-                .allMatch(factor -> factor instanceof TableSource.Table && !select.isOnNullableSide(factor));
+        String from = select.fromText();
+        boolean hasOnlyInnerJoins = Stream.<Node>concat(Stream.of(select), findEarlierQueries().stream())
+                .flatMap(query -> query.descendants(RowSelection.class).stream())
+                .filter(query -> !select.span().contains(query.span()) || Scopes.isSame(query, select))
+                .allMatch(query -> query.factors().stream()
+                        .allMatch(factor ->
+                                (factor instanceof TableSource.Table || factor instanceof TableSource.CteReference)
+                                        && !query.isOnNullableSide(factor)));
         long scale = 0;
         long scaleOfProduct = 0;
         boolean isNullable = false;
@@ -269,17 +333,44 @@ final class AdditiveUpsertCheck {
         return false;
     }
 
+    /** Returns the {@code WITH} queries that the grouping query can read, such as {@code gone AS (DELETE … RETURNING …)}. */
+    private List<With.Cte> findEarlierQueries() {
+        return Stream.of(sql.tree().with(), insert.source().with())
+                .filter(Objects::nonNull)
+                .flatMap(with -> with.queries().stream())
+                .filter(cte -> cte.span().end() <= select.span().start() && !(cte.body() instanceof Insert))
+                .toList();
+    }
+
+    /** Writes a {@code WITH} query that changes rows as one that only selects what it returns. */
+    private String withoutChange(With.Cte cte) {
+        String head = sql.textOfTokenRange(cte.span().start(), cte.body().span().start());
+        return cte.body() instanceof RowChange change
+                ? head + "SELECT " + change.returning().stream().map(Node::text).collect(Collectors.joining(", "))
+                        + " FROM " + change.fromText() + ")"
+                : cte.text();
+    }
+
     private NumberType readType(String value, String from) throws SQLException {
-        String query = sql.of("SELECT " + value + " FROM " + from + " LIMIT 0").replacePlaceholders(alias -> "FALSE");
+        String with = findEarlierQueries().stream().map(this::withoutChange).collect(Collectors.joining(", "));
+        boolean isRecursive = sql.tree().descendants(With.class).stream().anyMatch(With::isRecursive);
+        String query = sql.of((with.isEmpty() ? "" : (isRecursive ? "WITH RECURSIVE " : "WITH ") + with + " ")
+                        + "SELECT " + value + " FROM " + from + " LIMIT 0")
+                .replacePlaceholders(alias -> "FALSE");
         try (PreparedStatement statement = connection.prepareStatement(query);
                 ResultSet empty = statement.executeQuery()) {
             ResultSetMetaData type = empty.getMetaData();
             // PostgreSQL's numeric without a precision has any number of decimal places.
             int decimalPlaces = type.getPrecision(1) == 0 ? Integer.MAX_VALUE : type.getScale(1);
             int sqlType = type.getColumnType(1);
+            boolean isNumber = INTEGER_TYPES.contains(sqlType)
+                    || DECIMAL_TYPES.contains(sqlType)
+                    || (sqlType == Types.DOUBLE && !type.getColumnTypeName(1).equals("money"))
+                    || sqlType == Types.REAL;
             return new NumberType(
                     INTEGER_TYPES.contains(sqlType) ? 0 : DECIMAL_TYPES.contains(sqlType) ? decimalPlaces : -1,
-                    type.isNullable(1) != ResultSetMetaData.columnNoNulls);
+                    type.isNullable(1) != ResultSetMetaData.columnNoNulls,
+                    isNumber ? "number" : TIME_TYPES.contains(sqlType) ? type.getColumnTypeName(1) : "");
         }
     }
 

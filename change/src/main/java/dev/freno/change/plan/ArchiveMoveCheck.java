@@ -36,6 +36,7 @@ final class ArchiveMoveCheck {
      */
     private static final int MAX_CHECKED_PARENTS = 100_000;
 
+    private final Planning planning;
     private final Connection connection;
     private final Dialect dialect;
 
@@ -44,6 +45,7 @@ final class ArchiveMoveCheck {
     private final boolean allowsTriggers;
 
     ArchiveMoveCheck(Planning planning) {
+        this.planning = planning;
         this.connection = planning.connection();
         this.dialect = planning.dialect();
         this.catalog = planning.catalog();
@@ -65,7 +67,9 @@ final class ArchiveMoveCheck {
                 for (Table table : scopes.root.descendants(Table.class)) {
                     TableId id = scopes.tableOf(table);
                     if (id != null && scopes.enclosing(table, Expression.class) == null) {
-                        copied.add(id);
+                        if (KeptRows.areKept(planning, statement, id)) {
+                            copied.add(id);
+                        }
                         handled.add(id);
                     }
                 }

@@ -70,10 +70,12 @@ public record ChangePlan(
      * How the deletes of a job depend on its inserts.
      *
      * @param copiesAndDeletes whether the job deletes rows that it also inserts elsewhere, however that is written
+     * @param movesRows whether the inserts keep the deleted rows, so that nothing else may be deleted with them. False
+     *     for a job that only writes tombstones or sums
      * @param deletesOfCopiedRows the indexes of the statements that may only delete as many rows as the first statement
      *     has inserted
      */
-    public record Copying(boolean copiesAndDeletes, Set<Integer> deletesOfCopiedRows) {}
+    public record Copying(boolean copiesAndDeletes, boolean movesRows, Set<Integer> deletesOfCopiedRows) {}
 
     /** Builds the plan for a job without flags. */
     public static ChangePlan of(Connection connection, Dialect dialect, ChangeTask task) throws SQLException {

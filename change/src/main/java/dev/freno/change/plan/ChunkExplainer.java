@@ -5,9 +5,12 @@ import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.RowChange;
+import dev.freno.change.syntax.SqlStatement;
 import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -77,9 +80,21 @@ final class ChunkExplainer {
         String query = statement.tree() instanceof RowChange change && change.with() == null && change.where() != null
                 ? toSelect((RowChange) full.tree())
                 : sql;
-        return Sql.queryRows(connection, dialect.explainPrefix() + query).stream()
-                .anyMatch(step -> OUTER_SELECT_TYPES.contains(step.getOrDefault("select_type", ""))
-                        && !"Impossible WHERE".equals(step.get("extra")));
+        List<Map<String, String>> steps = Sql.queryRows(connection, dialect.explainPrefix() + query);
+        return !(statement.tree() instanceof SqlStatement.Insert && readsOnlyEmptyDerivedTable(steps))
+                && steps.stream()
+                        .anyMatch(step -> OUTER_SELECT_TYPES.contains(step.getOrDefault("select_type", ""))
+                                && !"Impossible WHERE".equals(step.get("extra")));
+    }
+
+    /** A derived table with {@code GROUP BY} is not merged into its outer query, so only its own step shows the FALSE. */
+    private static boolean readsOnlyEmptyDerivedTable(List<Map<String, String>> steps) {
+        return steps.size() == 2
+                && steps.get(0)
+                        .getOrDefault("extra", "")
+                        .matches("(?i)(const row not found|no matching row in const table).*")
+                && "DERIVED".equals(steps.get(1).get("select_type"))
+                && "Impossible WHERE".equals(steps.get(1).get("extra"));
     }
 
     private static String toSelect(RowChange change) {

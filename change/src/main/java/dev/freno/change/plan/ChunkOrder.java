@@ -69,7 +69,7 @@ public final class ChunkOrder {
 
     private String findReasonOfInsert(SqlStatement.Insert insert) throws SQLException {
         String effect = insert.handlesDuplicates() || insert.source().orderBy() != null
-                ? InsertOrderCheck.findEffectOfOrder(connection, dialect, insert)
+                ? InsertOrderCheck.findEffectOfOrder(connection, dialect, insert, false)
                 : "";
         if (!effect.isEmpty()) {
             return "the order of the rows " + effect;

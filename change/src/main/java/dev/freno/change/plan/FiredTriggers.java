@@ -58,8 +58,8 @@ public record FiredTriggers(
                 mayReadTables,
                 planning.flags().allowsTriggers(),
                 counters,
-                syntax.isPostgres && job.copying().copiesAndDeletes() ? findTablesThatMayLoseRows(job) : List.of(),
-                syntax.isPostgres && mayUnlink && job.copying().copiesAndDeletes(),
+                syntax.isPostgres && job.copying().movesRows() ? findTablesThatMayLoseRows(job) : List.of(),
+                syntax.isPostgres && mayUnlink && job.copying().movesRows(),
                 syntax.isPostgres && !effects.triggers().isEmpty() ? findSettingsRead(job, effects) : Set.of(),
                 unknown,
                 dependOnChunks);

@@ -23,9 +23,14 @@ final class InsertOrderCheck {
 
     private InsertOrderCheck() {}
 
-    /** Returns what depends on the order, to complete the sentence "the order …"; empty if nothing does. */
-    static String findEffectOfOrder(Connection connection, Dialect dialect, Insert insert) throws SQLException {
-        if (insert.handlesDuplicates()) {
+    /**
+     * Returns what depends on the order, to complete the sentence "the order …"; empty if nothing does.
+     *
+     * @param addsUp whether the insert must also pass the {@link AdditiveUpsertCheck}, whose sums have no order
+     */
+    static String findEffectOfOrder(Connection connection, Dialect dialect, Insert insert, boolean addsUp)
+            throws SQLException {
+        if (insert.handlesDuplicates() && !addsUp) {
             return "decides which of two rows with the same key is kept";
         }
         String table =
@@ -36,7 +41,7 @@ final class InsertOrderCheck {
             return "can matter to the triggers of " + insert.target().name().text();
         }
         List<SelectItem> items = insert.source().descendants(SelectItem.class);
-        if (items.stream().anyMatch(item -> !item.value().calls().isEmpty())) {
+        if (!addsUp && items.stream().anyMatch(item -> !item.value().calls().isEmpty())) {
             return "can matter to the functions that compute the new values";
         }
         boolean hasOnlyColumns =

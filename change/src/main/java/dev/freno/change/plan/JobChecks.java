@@ -58,7 +58,7 @@ final class JobChecks {
         ArchiveMoveCheck moveCheck = new ArchiveMoveCheck(planning);
         return new Findings(
                 keyChange,
-                job.kind() == Job.Kind.MOVE ? checkMove(job, moveCheck) : List.of(),
+                job.kind() == Job.Kind.MOVE && job.copying().movesRows() ? checkMove(job, moveCheck) : List.of(),
                 job.kind() == Job.Kind.STATEMENTS ? moveCheck.checkStatements(job.statements()) : List.of());
     }
 

@@ -87,12 +87,15 @@ final class JobResolver {
             throws SQLException {
         List<ChunkedStatement> statements = new ArrayList<>();
         Job.Kind kind = statement.tree() instanceof SqlStatement.Update ? Job.Kind.UPDATE : Job.Kind.DELETE;
-        ChangePlan.Copying copying = new ChangePlan.Copying(false, Set.of());
+        ChangePlan.Copying copying = new ChangePlan.Copying(false, false, Set.of());
         if (copy != null) {
             SqlTemplate insert = statement.of(copy.withWhere(change.chunkPlaceholder()));
             statements.add(planning.resolve(insert));
             kind = Job.Kind.MOVE;
-            copying = new ChangePlan.Copying(true, mustInsertEachRow(insert.tree()) ? Set.of(1) : Set.of());
+            boolean movesRows = parsed.archive() != null
+                    || KeptRows.areKept(
+                            planning, statements.get(0), planning.table().id());
+            copying = new ChangePlan.Copying(true, movesRows, mustInsertEachRow(insert.tree()) ? Set.of(1) : Set.of());
         }
         statements.add(planning.resolve(statement));
         JobEffects effects =
@@ -116,7 +119,7 @@ final class JobResolver {
     }
 
     /** Examines statements that run as they are written, such as {@code WITH gone AS (DELETE …) INSERT …}. */
-    private ChangePlan.Copying findCopying(List<ChunkedStatement> changes) {
+    private ChangePlan.Copying findCopying(List<ChunkedStatement> changes) throws SQLException {
         boolean inserts = changes.stream()
                 .flatMap(change -> change.scopes.root.descendants(SqlStatement.class).stream())
                 .anyMatch(part -> part instanceof SqlStatement.Insert || part instanceof SqlStatement.Merge);
@@ -132,7 +135,12 @@ final class JobResolver {
                 }
             }
         }
-        return new ChangePlan.Copying(inserts && changes.get(changes.size() - 1).onlyDeletes(), deletes);
+        boolean copiesAndDeletes = inserts && changes.get(changes.size() - 1).onlyDeletes();
+        boolean movesRows = false;
+        for (ChunkedStatement change : copiesAndDeletes ? changes : List.<ChunkedStatement>of()) {
+            movesRows |= KeptRows.areKept(planning, change, planning.table().id());
+        }
+        return new ChangePlan.Copying(copiesAndDeletes, movesRows, deletes);
     }
 
     /** With {@code ON CONFLICT} or {@code ON DUPLICATE KEY UPDATE}, the user has said what happens to an existing copy. */

@@ -184,7 +184,11 @@ final class UnchunkableClauseCheck {
             throw refusal("an aggregate" + DIFFERS);
         }
         for (Insert insert : statement.descendants(Insert.class)) {
-            String effect = InsertOrderCheck.findEffectOfOrder(connection, dialect, insert);
+            boolean addsUp = select != null
+                    && select.groupBy() != null
+                    && !isGroupedByKey(select, select.groupBy())
+                    && GroupedUpsert.find(statement, select) != null;
+            String effect = InsertOrderCheck.findEffectOfOrder(connection, dialect, insert, addsUp);
             if (!effect.isEmpty()) {
                 throw refusal("ORDER BY would sort only within each chunk, but the order " + effect
                         + ". If the order does not matter, remove it. Otherwise, run the statement with psql or mysql");
@@ -282,15 +286,27 @@ final class UnchunkableClauseCheck {
         if (groupBy == null && select.having() == null && !aggregates.containsAggregate(selectedValues(select))) {
             return;
         }
-        if (statement instanceof Insert insert && AdditiveUpsertCheck.isCandidate(insert, select)) {
-            String obstacle = new AdditiveUpsertCheck(connection, dialect, insert, select, aggregates).findObstacle();
+        GroupedUpsert upsert = GroupedUpsert.find(statement, select);
+        if (upsert != null) {
+            String obstacle = new AdditiveUpsertCheck(connection, dialect, upsert, aggregates).findObstacle();
             if (!obstacle.isEmpty()) {
                 throw refusal(
                         "the sums of the chunks would not add up to those of the whole table, because " + obstacle);
             }
             return;
         }
-        throw refusal((groupBy != null ? "GROUP BY" : select.having() != null ? "HAVING" : "an aggregate") + DIFFERS);
+        throw refusal((groupBy != null ? "GROUP BY" : select.having() != null ? "HAVING" : "an aggregate")
+                + DIFFERS
+                + (groupBy != null && select.having() == null ? describeHowToAddUp() : ""));
+    }
+
+    private String describeHowToAddUp() {
+        return ". freno can add up COUNT, SUM, MIN and MAX if the target has a unique key on the grouped columns, and the"
+                + " INSERT ends like "
+                + (sql.isPostgres()
+                        ? "ON CONFLICT (day) DO UPDATE SET n = target.n + excluded.n"
+                        : "ON DUPLICATE KEY UPDATE n = target.n + VALUES(n)")
+                + ". For an average, store the sum and the count";
     }
 
     /** Whether no group spans two chunks, because the query groups by all columns of the chunked table's key. */

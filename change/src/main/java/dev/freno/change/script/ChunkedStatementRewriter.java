@@ -103,7 +103,7 @@ final class ChunkedStatementRewriter {
     }
 
     /** Returns the {@code SELECT} with which a query's first item begins; null if that item is no such subquery. */
-    private static @Nullable Select findFirstDerivedTable(RowSelection query) {
+    static @Nullable Select findFirstDerivedTable(RowSelection query) {
         TableSource first = query.fromItems().get(0).source();
         return first.descendants(Select.class).stream()
                 .filter(select -> select.span().start() == first.span().start() + 1
@@ -112,61 +112,10 @@ final class ChunkedStatementRewriter {
                 .orElse(null);
     }
 
-    /**
-     * Combines an {@code INSERT … SELECT} and a {@code DELETE} of the same rows into one task, so that each chunk
-     * executes both statements in one transaction.
-     */
-    ParsedJob createArchiveMoveTask(SqlTemplate copy, SqlTemplate delete) throws SQLException {
-        validate(copy);
-        validate(delete);
-        RowSelection deleted = Objects.requireNonNull(singleTableQuery(delete));
-        RowSelection copied = Objects.requireNonNull(singleTableQuery(copy));
-        // Give both statements identical text from FROM onwards, because that is how the planner recognises a move.
-        SqlTemplate sameRows = copy.of(
-                tableAndCondition(copied).replaceWith(tableAndCondition(deleted).text()));
-        FromItem source = deleted.fromItems().get(0);
-        return new ParsedJob(
-                userText,
-                null,
-                List.of(
-                        Objects.requireNonNull(findMainQuery(sameRows)).withChunkOf(source),
-                        deleted.withChunkOf(source)),
-                null);
-    }
-
-    private static Span tableAndCondition(RowSelection query) {
-        return new Span(
-                query.span().source(),
-                query.from().get(0).span().start(),
-                query.whereClause().end());
-    }
-
-    /** Returns whether the first statement copies exactly the rows that the second statement deletes. */
-    static boolean isCopyAndDelete(SqlTemplate copy, SqlTemplate delete) {
-        RowSelection copied =
-                copy.tokenEquals(0, "INSERT") || copy.tokenEquals(0, "REPLACE") ? singleTableQuery(copy) : null;
-        RowSelection deleted = delete.tokenEquals(0, "DELETE") ? singleTableQuery(delete) : null;
-        return copied != null && deleted != null && fromAndWhereTokens(copied).equals(fromAndWhereTokens(deleted));
-    }
-
-    private static List<String> fromAndWhereTokens(RowSelection query) {
-        Span rows = tableAndCondition(query);
-        List<String> words = new ArrayList<>(rows.source().normalizedTokens(rows.start(), rows.end()));
-        words.addAll(query.where() == null ? List.of("WHERE", "TRUE") : List.of());
-        return words;
-    }
-
-    /** Returns the main query of a single-table statement, without its alias if possible; null for other statements. */
-    private static @Nullable RowSelection singleTableQuery(SqlTemplate statement) {
-        RowSelection query = findMainQuery(statement);
-        if (query == null
-                || query.fromItems().size() != 1
-                || !query.fromItems().get(0).isBare()) {
-            return null;
-        }
-        return query instanceof SqlStatement.Delete delete
-                ? SingleTableRewriter.withoutJoin(delete, query.fromItems().get(0))
-                : SingleTableRewriter.withoutAlias(query);
+    ParsedJob createJob(CopyAndDelete pair) throws SQLException {
+        validate(pair.copy());
+        validate(pair.delete());
+        return pair.toJob(userText);
     }
 
     /**

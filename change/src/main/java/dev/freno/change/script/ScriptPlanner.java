@@ -241,8 +241,7 @@ final class ScriptPlanner {
         return first + 1 < statements.size()
                 && kinds.get(first) == StatementKind.CHANGE
                 && kinds.get(first + 1) == StatementKind.CHANGE
-                && ChunkedStatementRewriter.isCopyAndDelete(
-                        CteInliner.inline(statements.get(first)), CteInliner.inline(statements.get(first + 1)));
+                && CopyAndDelete.of(statements.get(first), statements.get(first + 1)) != null;
     }
 
     /** Plans one job: a single statement without {@code {chunk}}, or a move, which is a copy followed by a delete. */
@@ -253,8 +252,10 @@ final class ScriptPlanner {
             LoopAdvice.requireSimpleStatements(connection(), statements, start);
         }
         currentStatement = end - start == 1 ? start : -1;
-        SqlTemplate first = CteInliner.inline(statements.get(start));
-        SqlTemplate last = CteInliner.inline(statements.get(end - 1));
+        CopyAndDelete pair = end - start == 2
+                ? CopyAndDelete.of(statements.get(start), statements.get(start + 1))
+                : CopyAndDelete.ofPartsOf(statements.get(start));
+        SqlTemplate last = pair != null ? pair.delete() : CteInliner.inline(statements.get(start));
         ChunkedStatementRewriter splitter =
                 new ChunkedStatementRewriter(connection(), statements.subList(start, end), flags);
         ParsedJob task = null;
@@ -265,9 +266,8 @@ final class ScriptPlanner {
             for (SqlTemplate statement : statements.subList(start, end)) {
                 CteInliner.requireSameResultWhenInlined(Catalog.of(connection(), Dialect.of(connection())), statement);
             }
-            List<ParsedJob> splits = end - start == 2
-                    ? List.of(splitter.createArchiveMoveTask(first, last))
-                    : splitter.findChunkingCandidates(last);
+            List<ParsedJob> splits =
+                    pair != null ? List.of(splitter.createJob(pair)) : splitter.findChunkingCandidates(last);
             task = splits.get(0);
             ChunkedStatementRewriter.PlannedTask split = splitter.planFirstUsableCandidate(last, splits);
             plan = split.plan();
@@ -281,7 +281,9 @@ final class ScriptPlanner {
                 throw hasSettingOrChangeBefore(start) ? children.afterOtherStatements() : children;
             }
         } catch (RefusedException refused) {
-            List<String> alternative = splitter.suggestAlternative(last);
+            List<String> alternative = refused.reason() == Reason.NEEDS_ALL_ROWS
+                    ? suggestAddingUp(pair, last)
+                    : splitter.suggestAlternative(last);
             throw new RefusedException(
                     refused.reason(),
                     script.formatRefusal(refused.explanation(), start),
@@ -307,6 +309,17 @@ final class ScriptPlanner {
                             purgedTables.add(unqualifiedName(target.name().text())));
         }
         addJob(Objects.requireNonNull(task), plan, hashStatementsUpTo(end), statements.subList(start, end), warnings);
+    }
+
+    /** Only for rows that are deleted afterwards: a second run of a mere copy would add them again, instead of failing. */
+    private List<String> suggestAddingUp(@Nullable CopyAndDelete pair, SqlTemplate last) throws SQLException {
+        if (pair != null) {
+            String upsert = SumUpAdvice.addUpsert(connection(), pair.copy());
+            return upsert == null ? List.of() : List.of(upsert, last.toString());
+        }
+        boolean deletes = !last.tree().descendants(SqlStatement.Delete.class).isEmpty();
+        String upsert = deletes ? SumUpAdvice.addUpsert(connection(), last) : null;
+        return upsert == null ? CteInliner.rewriteAsInsertAndDelete(last) : List.of(upsert);
     }
 
     private boolean hasSettingOrChangeBefore(int index) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -290,6 +291,71 @@ abstract class ScriptContract {
         assertNoAdvice(upsert(select.formatted("total", "total > 0 OR id > 5"), true), "can be NULL");
         assertNoAdvice(upsert(select.formatted("id + total", "id > 5"), true), "can be NULL");
         assertNoAdvice(upsert(select.formatted("id * 0.5 + 1", "id > 5"), true), "rounded");
+    }
+
+    /** Regression: on MySQL and MariaDB, each chunk was rolled back, and the message blamed a trigger. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT customer, COUNT(*) FROM orders WHERE total < 50 GROUP BY customer",
+                "SELECT o.customer, SUM(o.id) FROM orders o WHERE total < 50 GROUP BY 1 ORDER BY 1",
+                "SELECT * FROM (SELECT customer, COUNT(*) AS n FROM orders WHERE total < 50 GROUP BY customer) s",
+                "WITH s AS (SELECT SUM(id) AS n, customer FROM orders WHERE total < 50 GROUP BY 2) SELECT customer, n FROM s",
+            })
+    void rowsAreSummedUpAndThenDeleted(String select) throws SQLException {
+        executeSql("INSERT INTO totals VALUES (3, 1000)");
+
+        assertSameAsPlain(upsert(select, true) + "; DELETE FROM orders WHERE total < 50");
+    }
+
+    @Test
+    void upsertMayKeepTheGreatestOrLeastValue() throws SQLException {
+        String select = "SELECT customer, %s FROM orders GROUP BY customer";
+        String sum = isPostgres() ? "totals.total + EXCLUDED.total" : "totals.total + VALUES(total)";
+        String greatest = "GREATEST(" + sum.replace(" +", ",") + ")";
+
+        assertSameAsPlain(upsert(select.formatted("MAX(id)"), true).replace(sum, greatest));
+        assertSameAsPlain(
+                upsert(select.formatted("MIN(id)"), true).replace(sum, greatest.replace("GREATEST", "LEAST")));
+        assertNoAdvice(upsert(select.formatted("MIN(id)"), true).replace(sum, greatest), "not a plain MAX");
+        assertNoAdvice(upsert(select.formatted("COUNT(*)"), true).replace("totals.total + ", ""), "neither adds");
+        assertNoAdvice(upsert(select.formatted("COUNT(*) + 1"), true), "neither a plain SUM");
+    }
+
+    @Test
+    void plainInsertOfSumsBeforeADeleteGetsAnUpsertAsAdvice() throws SQLException {
+        String script = "INSERT INTO totals SELECT customer, SUM(id) FROM orders WHERE total < 50 GROUP BY customer;"
+                + " DELETE FROM orders WHERE total < 50";
+
+        assertAdviceWorks(scriptTask(script), "can add up", script);
+    }
+
+    /** Runs a test while the rows of a child table cascade from all orders. */
+    void withCascade(Executable test) throws Throwable {
+        executeSql(
+                "CREATE TABLE parcels (id INT PRIMARY KEY, o INT, FOREIGN KEY (o) REFERENCES orders (id) ON DELETE CASCADE)",
+                "INSERT INTO parcels SELECT id, id FROM orders");
+        try {
+            test.execute();
+            assertThat(countRows("parcels")).isEqualTo(countRows("orders"));
+        } finally {
+            executeSql("DROP TABLE parcels");
+        }
+    }
+
+    @Test
+    void deleteThatOnlyWritesTombstonesOrSumsMayCascade() throws Throwable {
+        String rows = " FROM orders WHERE total < %1$d; DELETE FROM orders WHERE total < %1$d";
+        withCascade(() -> {
+            assertThat(refusalOf(scriptTask(
+                            "INSERT INTO old_orders (id, total, note) SELECT id, total, note" + rows.formatted(9))))
+                    .hasMessageContaining("without a copy");
+            assertSameAsPlain("INSERT INTO totals SELECT id + 100, 7" + rows.formatted(10));
+            assertSameAsPlain("INSERT INTO old_orders (id, customer) SELECT id, customer" + rows.formatted(20));
+            assertSameAsPlain(
+                    upsert("SELECT customer, COUNT(note) FROM orders WHERE total < 60 GROUP BY customer", true)
+                            + "; DELETE FROM orders WHERE total < 60");
+        });
     }
 
     @ParameterizedTest

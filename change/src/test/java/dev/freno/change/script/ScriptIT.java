@@ -54,6 +54,8 @@ class ScriptIT extends ScriptContract {
                 "DELETE i.* FROM orders o LEFT JOIN items i ON o.id = i.order_id WHERE o.total < 50 AND i.price > 2",
                 "DELETE FROM i USING items i, orders o WHERE o.id = i.order_id AND (total < 9 OR price = 1)",
                 "DELETE i FROM items i JOIN orders USING (id) WHERE total < 50",
+                "INSERT INTO totals SELECT * FROM (SELECT customer, COUNT(*) AS n FROM orders WHERE id > 9 GROUP BY 1) AS s"
+                        + " ON DUPLICATE KEY UPDATE total = IFNULL(total, 0) + s.n; DELETE FROM orders WHERE id > 9",
                 "DELETE a FROM orders a JOIN orders b ON b.customer = a.customer WHERE a.id < b.id",
                 "DELETE o, i FROM orders o LEFT JOIN items i ON (o.id = i.order_id) WHERE o.total < 90",
                 "DELETE i, o FROM items i JOIN orders o ON o.id = i.order_id WHERE i.price < 7",

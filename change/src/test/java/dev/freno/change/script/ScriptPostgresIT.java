@@ -11,6 +11,7 @@ import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -141,6 +142,72 @@ class ScriptPostgresIT extends ScriptContract {
                 "WITH luck AS (SELECT n FROM numbers WHERE random() < 0.5), same AS (SELECT n FROM luck)"
                         + " DELETE FROM orders WHERE " + condition,
                 "WITH query luck can return other rows each time");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "WITH gone AS (DELETE FROM orders WHERE total < 50 RETURNING customer, id) INSERT INTO totals AS t"
+                        + " SELECT customer, sum(id) FROM gone GROUP BY customer %s",
+                "WITH gone AS (DELETE FROM orders WHERE total < 50 RETURNING *), sums AS (SELECT customer, count(*) FROM gone"
+                        + " GROUP BY 1) INSERT INTO totals AS t (total, id) SELECT count, customer FROM sums %s",
+                "WITH gone AS (DELETE FROM orders o USING items i WHERE i.id = o.id AND price > 2 RETURNING o.*)"
+                        + " INSERT INTO totals AS t SELECT customer, count(*) FILTER (WHERE total > 9) FROM gone GROUP BY 1 ORDER BY 1 %s",
+                "WITH gone AS (DELETE FROM orders WHERE total < 50 RETURNING *), sums AS (INSERT INTO totals AS t"
+                        + " SELECT customer, coalesce(sum(total), 0)::int FROM gone GROUP BY 1 %s) INSERT INTO old_orders SELECT * FROM gone",
+                "WITH sums AS (INSERT INTO totals AS t SELECT customer, CAST(count(*) AS int) FROM orders WHERE total < 50"
+                        + " GROUP BY 1 %s) DELETE FROM orders WHERE total < 50",
+                "WITH gone AS (DELETE FROM orders WHERE total < 50) INSERT INTO totals AS t"
+                        + " SELECT customer, count(*) FROM orders WHERE total < 50 GROUP BY 1 %s",
+            })
+    void oneStatementSumsUpAndDeletes(String statement) throws SQLException {
+        executeSql("INSERT INTO totals VALUES (3, 1000), (4, NULL)");
+
+        assertSameAsPlain(statement.formatted(
+                "ON CONFLICT ON CONSTRAINT totals_pkey DO UPDATE SET total = coalesce(t.total, 0) + excluded.total"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "SELECT customer, sum(total) FROM gone GROUP BY 1 | can be NULL",
+                "SELECT customer, sum(id) FILTER (WHERE id > 9) FROM gone GROUP BY 1 | can be NULL",
+                "SELECT customer, sum(id * 0.3)::int FROM gone GROUP BY 1 | rounded",
+                "SELECT * FROM (SELECT customer, count(*) n FROM gone GROUP BY 1) s WHERE n > 2 | whole table",
+                "SELECT customer, n * n FROM (SELECT customer, count(*) n FROM gone GROUP BY 1) s | whole table",
+            })
+    void sumsOfDeletedRowsThatWouldNotAddUpAreRefused(String select, String cause) {
+        assertNoAdvice(
+                "WITH gone AS (DELETE FROM orders WHERE id > 5 RETURNING *) INSERT INTO totals " + select
+                        + " ON CONFLICT (id) DO UPDATE SET total = totals.total + excluded.total",
+                cause);
+    }
+
+    @Test
+    void summingUpMayAlsoSetTheTimeOfTheLastChange() throws SQLException {
+        executeSql(
+                "CREATE TABLE counts (id INT PRIMARY KEY, n INT, seen TIMESTAMPTZ, changed TIMESTAMPTZ DEFAULT now())");
+
+        run(scriptTask("WITH gone AS (DELETE FROM orders WHERE true RETURNING customer) INSERT INTO counts"
+                + " SELECT customer, count(*), now() FROM gone GROUP BY 1 ON CONFLICT (id)"
+                + " DO UPDATE SET n = counts.n + excluded.n, seen = excluded.seen, changed = now()"));
+
+        assertThat(countRows("counts WHERE n = 5")).isEqualTo(40);
+    }
+
+    @Test
+    void deleteThatReturnsTombstonesMayCascadeUnlessTheyHoldTheWholeRow() throws Throwable {
+        String delete =
+                "WITH gone AS (DELETE FROM orders WHERE total < %d RETURNING %s) INSERT INTO old_orders (id, note) %s";
+        withCascade(() -> {
+            assertSameAsPlain(delete.formatted(10, "*", "SELECT id, current_date FROM gone"));
+            assertSameAsPlain(delete.formatted(20, "id, 'order'", "SELECT * FROM gone"));
+            for (String row : List.of("to_jsonb(gone)", "to_jsonb(gone.*)")) {
+                assertThat(refusalOf(scriptTask(delete.formatted(30, "*", "SELECT id, " + row + " FROM gone"))))
+                        .hasMessageContaining("without a copy");
+            }
+        });
     }
 
     @Test

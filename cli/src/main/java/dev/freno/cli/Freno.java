@@ -20,9 +20,10 @@ import dev.freno.cli.rules.RuleCommands;
 import dev.freno.cli.status.QueryCommands;
 import dev.freno.cli.status.WatchCommand;
 import dev.freno.cli.status.WhatIfCommand;
+import dev.freno.cli.terminal.SanitizingWriter;
+import dev.freno.cli.terminal.WindowSize;
 import dev.freno.server.BuildInfo;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
-import dev.freno.server.config.TextSanitizer;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -259,7 +260,7 @@ public final class Freno extends FrenoCommand {
                 && printMistakenLoginFlags(line, List.of(arguments))) {
             return CommandLine.ExitCode.USAGE;
         }
-        PrintWriter err = line.getErr();
+        PrintWriter err = new SanitizingWriter(line.getErr(), WindowSize::ofStandardError);
         Matcher guess = GUESS_FOR_CHANGE.matcher(arguments.length == 0 ? "" : arguments[0]);
         if (guess.matches()) {
             err.println("There is no command '" + guess.group(1) + "'. To delete, update or move rows, use:");
@@ -268,8 +269,8 @@ public final class Freno extends FrenoCommand {
             err.flush();
             return CommandLine.ExitCode.USAGE;
         }
-        err.println(TextSanitizer.sanitizeLines(String.valueOf(wrong.getMessage())));
-        CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
+        err.print(wrong.getMessage() + System.lineSeparator());
+        CommandLine.UnmatchedArgumentException.printSuggestions(wrong, line.getErr());
         // A cause means that the command has understood its arguments and refused a value. A synopsis is no help then.
         // And a synopsis of several lines would bury the name of an unknown option.
         String synopsis = line.getHelp().synopsis(0);
@@ -289,8 +290,9 @@ public final class Freno extends FrenoCommand {
     /** Prints an error if the arguments have login flags of {@code mysql} or {@code psql}, and returns whether they do. */
     private static boolean printMistakenLoginFlags(CommandLine command, List<String> arguments) {
         Optional<String> mistake = DatabaseClientFlags.explainMistake(command.getCommandSpec(), arguments);
-        mistake.map(TextSanitizer::sanitizeLines).ifPresent(command.getErr()::println);
-        command.getErr().flush();
+        PrintWriter err = new SanitizingWriter(command.getErr(), WindowSize::ofStandardError);
+        mistake.ifPresent(message -> err.print(message + System.lineSeparator()));
+        err.flush();
         return mistake.isPresent();
     }
 

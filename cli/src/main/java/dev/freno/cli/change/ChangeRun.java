@@ -197,7 +197,7 @@ public final class ChangeRun {
                 createRemoteFrenoClient(guard.service()),
                 guard.store(),
                 (monitor, _) -> monitor.printAfterLongHold(
-                        "This command shows why the job waits: " + FrenoCommand.programName() + " explain --server "
+                        "This command shows why the job waits:\n  " + FrenoCommand.programName() + " explain --server "
                                 + service + " --app " + guard.app() + " --store " + guard.store()));
     }
 

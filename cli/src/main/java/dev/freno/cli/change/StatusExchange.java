@@ -119,7 +119,7 @@ final class StatusExchange {
         return stoppedBy + " stopped this job at "
                 + DisplayFormat.localTime(now.minus(request.age()).toEpochMilli()) + ". It does not start again"
                 + (end == null ? "" : " before " + DisplayFormat.localTime(end.toEpochMilli()))
-                + ", unless somebody runs: " + FrenoCommand.programName() + " jobs allow " + job.id();
+                + ", unless somebody runs:\n  " + FrenoCommand.programName() + " jobs allow " + job.id();
     }
 
     /** Writes the status of the running job if its state has changed, or if the last one is some seconds old. */

@@ -1,6 +1,7 @@
 package dev.freno.cli.command;
 
 import dev.freno.cli.terminal.SanitizingWriter;
+import dev.freno.cli.terminal.WindowSize;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -55,7 +56,7 @@ public abstract class FrenoCommand implements Callable<Integer> {
 
     /** Returns standard output for human-readable text, with terminal control characters filtered out. */
     protected final PrintWriter out() {
-        return new SanitizingWriter(unfilteredStdout());
+        return new SanitizingWriter(unfilteredStdout(), WindowSize::current);
     }
 
     /** Returns unfiltered standard output, for machine-readable text such as JSON. */
@@ -64,7 +65,7 @@ public abstract class FrenoCommand implements Callable<Integer> {
     }
 
     protected final PrintWriter err() {
-        return new SanitizingWriter(spec.commandLine().getErr());
+        return new SanitizingWriter(spec.commandLine().getErr(), WindowSize::ofStandardError);
     }
 
     /** Prints one or more lines to standard error, so that they stay out of piped output. */

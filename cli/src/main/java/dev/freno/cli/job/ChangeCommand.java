@@ -12,13 +12,13 @@ import dev.freno.cli.login.DatabaseFlags;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.cli.terminal.Terminal;
+import dev.freno.cli.terminal.WindowSize;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -263,7 +263,7 @@ public final class ChangeCommand extends FrenoCommand {
 
     private Terminal openTerminal() {
         return json
-                ? new Terminal(System.err, false, false, Optional::empty)
+                ? new Terminal(System.err, false, false, WindowSize::ofStandardError)
                 : Terminal.forStandardOutput(quiet, System.getenv());
     }
 
@@ -282,8 +282,7 @@ public final class ChangeCommand extends FrenoCommand {
             });
         }
         // A closed terminal can send SIGHUP twice, from the shell and from the kernel, so SIGHUP never exits the
-        // process.
-        // The JVM installs no handler for a signal that is ignored, as under nohup.
+        // process. The JVM installs no handler for a signal that is ignored, as under nohup.
         Signals.installHandler("HUP", () -> {
             isInterrupted.set(true);
             run.stop();

@@ -26,7 +26,7 @@ public final class DatabaseFlags {
             names = "--database",
             paramLabel = "URL",
             arity = "0..1",
-            description = "For example shop, mysql://job@db1/shop or postgresql://job@db1/shop"
+            description = "mysql://job@db1/shop, postgresql://job@db1/shop, or only the name shop"
                     + " (default: $DATABASE_URL, or the PG… variables).")
     private @Nullable String database;
 

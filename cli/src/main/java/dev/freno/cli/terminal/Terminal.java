@@ -77,10 +77,11 @@ public final class Terminal implements AutoCloseable {
         return coloured ? colour.applyTo(text) : text;
     }
 
-    /** Erases the progress display, and prints a line that stays on the screen. */
+    /** Erases the progress display, and prints a line that stays on the screen. In a window, it breaks between words. */
     public void printLine(String line) {
         erase();
-        out.println(sanitizeKeepingColours(line));
+        String text = sanitizeKeepingColours(line);
+        out.println(window.get().map(size -> size.wrap(text)).orElse(text));
         out.flush();
     }
 
@@ -132,7 +133,7 @@ public final class Terminal implements AutoCloseable {
         return plain.append(TextSanitizer.sanitizeLines(line.substring(from))).toString();
     }
 
-    private static int visibleLength(String line) {
+    static int visibleLength(String line) {
         return Colour.CODE.matcher(line).replaceAll("").length();
     }
 

@@ -42,8 +42,8 @@ class WatchCommandTest {
 
     private WatchCommand.StatusDisplay view(int columns, int rows) {
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
-        return new WatchCommand.StatusDisplay(
-                new Terminal(out, rows > 0, false, () -> Optional.of(new WindowSize(columns, rows))));
+        return new WatchCommand.StatusDisplay(new Terminal(
+                out, rows > 0, false, () -> rows > 0 ? Optional.of(new WindowSize(columns, rows)) : Optional.empty()));
     }
 
     /** Returns the lines on the screen, without the escape sequences that move the cursor. */

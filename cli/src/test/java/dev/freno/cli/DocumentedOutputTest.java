@@ -50,6 +50,9 @@ class DocumentedOutputTest {
             "README.md: $ freno change --database mysql://job@db1/shop \\", // ProgressPrinterTest
             "change.md: shop on db1 (PostgreSQL 17.5)", // the same
             "output.md: [############............]   50 %  600,000 deleted  10,000/s  done at 14:32", // the same
+            "jobs.md: ID      STATE                               DONE  CHANGED  BY           STATEMENT", // JobListPrinterTest
+            "chunks.md: The job leaves 1 locked row of sessions for later. The lock is held by session 4711 (user anna,"
+                    + " application psql, idle in transaction, transaction open for 95 s).",
             "README.md: $ curl -s localhost:9777/check/archiver/mysql/main1", // ServeDatabaseIT
             "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // CheckContractTest
             "http.md: $ printf 'get freno/mysql/main1\\r\\nquit\\r\\n' | nc memcache1 11211",

@@ -4,12 +4,14 @@ import static dev.freno.change.ConcurrentWritesFixture.runOneChunk;
 import static dev.freno.change.ConcurrentWritesFixture.runToEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.change.plan.ChangeTask;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs on tables without a primary key. */
@@ -95,6 +97,66 @@ interface KeylessTableContract {
 
         assertThat(largest).isBetween(1L, 100L);
         assertThat(db.countRows("samples")).isEqualTo(500).isEqualTo(db.countRows("samples WHERE clock > 750"));
+    }
+
+    /** Each job is stopped and resumed, and another session moves matching rows meanwhile. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '"',
+            value = {
+                "level = 7, kind = concat('c', clock); level IS NULL",
+                "level = DEFAULT; level IS NULL",
+                "kind = 'new'; kind = 'same' AND clock <= 750",
+                "level = 10 / (item - 1); level IS NULL AND item IS DISTINCT FROM 1",
+            })
+    default void updateThatMarksItsRowsAsDoneNeedsNoKeyOnPostgres(String set, String where) throws SQLException {
+        ConcurrentWritesFixture db = database();
+        createSamples("");
+        ChangeTask task = new ChangeTask.Update("samples", set, where);
+        if (!db.isPostgres()) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> runToEnd(db.createJob(task)))
+                    .withMessageContaining("which rows it has updated");
+            return;
+        }
+        db.executeSql(
+                "ALTER TABLE samples ALTER level SET DEFAULT 9",
+                "ALTER TABLE old_samples ALTER level SET DEFAULT 9",
+                "INSERT INTO old_samples SELECT * FROM samples",
+                "UPDATE old_samples SET " + set + " WHERE " + where);
+
+        try (ChangeJob stopped = db.createJob(task)) {
+            assertThat(runOneChunk(stopped).changed()).isBetween(1L, 100L);
+            assertThat(runOneChunk(stopped).isLast()).isFalse();
+        }
+        db.executeSql("UPDATE samples SET clock = clock WHERE clock > 700");
+        runToEnd(db.createJob(task));
+
+        assertThat(db.countRows("(TABLE old_samples EXCEPT ALL TABLE samples) missing"))
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '"',
+            value = {
+                "level = 1; level < 3",
+                "level = item, kind = 'new'; level IS NULL",
+                "kind = 'new', clock = clock + 1; kind = 'same'",
+                "clock = 5; clock > EXTRACT(SECOND FROM now())",
+            })
+    default void updateWithoutKeyChangesNothingIfItCouldMeetARowAgain(String set, String where) throws SQLException {
+        ConcurrentWritesFixture db = database();
+        createSamples("");
+        db.executeSql("INSERT INTO old_samples SELECT * FROM samples");
+
+        assertThatThrownBy(() -> runToEnd(db.createJob(new ChangeTask.Update("samples", set, where))))
+                .hasMessageContaining("which rows it has updated");
+
+        assertThat(db.countRows("(SELECT * FROM old_samples EXCEPT SELECT * FROM samples) missing"))
+                .isZero();
     }
 
     @Test

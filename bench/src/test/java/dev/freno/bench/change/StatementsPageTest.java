@@ -229,9 +229,10 @@ class StatementsPageTest {
                     """);
             case NO_USABLE_KEY ->
                 new Section("A table without a usable key", """
-                        An `UPDATE` needs a primary key, or a unique key whose columns are all `NOT NULL`. So does a condition that is random
-                        or reads its own table again. Other deletes, moves and copies work without a key, [within limits](limits.md#rows-of-a-job).
-                        A view has no key.
+                        An `UPDATE` needs a primary key, or a unique key whose columns are all `NOT NULL`, unless it runs on PostgreSQL and
+                        [marks its rows as done](chunks.md#tables-without-a-primary-key). So does a condition that is random or reads its own
+                        table again. Other deletes, moves and copies work without a key, [within limits](limits.md#rows-of-a-job). A view has
+                        no key.
 
                         **Instead:** add a key, or name the table instead of its view. In the example, `visits` has no key.
                         """, "UPDATE visits SET n = n + 1 WHERE page > 1");

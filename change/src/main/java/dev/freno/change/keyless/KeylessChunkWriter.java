@@ -6,17 +6,22 @@ import dev.freno.change.chunk.StatementChunkWriter;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.plan.JobKind;
+import dev.freno.change.plan.RepeatSafety.DoneMark;
 import dev.freno.change.sql.ChunkRows.ByCondition;
 import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.PostgreSqlDialect;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
+import dev.freno.change.sql.SqlTemplate;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Deletes or moves at most a chunk of matching rows from a table without a unique key. A range can contain any number
+ * Deletes, moves or updates at most a chunk of matching rows from a table without a unique key. A range can contain any number
  * of rows, so the job repeats a range until no row in that range matches.
  */
 final class KeylessChunkWriter implements ChunkWriter {
@@ -51,13 +56,35 @@ final class KeylessChunkWriter implements ChunkWriter {
             return Result.of(0, plan.initialTableRowCounts(), System.nanoTime() - began);
         }
         Request exact = new Request(chosen, Long.MAX_VALUE, request.size(), null);
+        DoneMark doneMark = plan.repeatSafety().doneMark();
         Result result = plan.kind() instanceof JobKind.Move
                 ? moveRows(connection, chosen)
-                : statements.writeChunk(connection, exact);
+                : doneMark != null
+                        ? updateRows(connection, chosen, doneMark)
+                        : statements.writeChunk(connection, exact);
         // Also count a range as complete if no row was deleted. Otherwise a trigger that cancels all deletes would
         // cause an endless loop. The job reports the remaining rows at its end.
         boolean isComplete = portion.coversAllMatches() || result.changed() == 0 || result.changed() < chosen.limit();
         return new Result(result.changed(), result.tables(), System.nanoTime() - began, 0, List.of(), null, isComplete);
+    }
+
+    /** Rolls back if an updated row still matches, because the job would find that row again and again. */
+    private Result updateRows(Connection connection, ByCondition chosen, DoneMark doneMark) throws SQLException {
+        SqlTemplate update = plan.statements().get(0);
+        SqlTemplate returning = update.of(update + " RETURNING (" + doneMark.pendingCondition() + ") IS TRUE");
+        long changed = 0;
+        try (PreparedStatement statement = plan.key().prepareChunkStatement(connection, "", returning, chosen);
+                ResultSet row = statement.executeQuery()) {
+            for (; row.next(); changed++) {
+                if (row.getBoolean(1)) {
+                    throw new JobStoppedException("rolled back, because an updated row still matches "
+                            + doneMark.pendingCondition() + ". " + plan.key().table()
+                            + " has no primary key, so freno could not tell which rows it has updated."
+                            + " Add a key, or a condition that is false for updated rows");
+                }
+            }
+        }
+        return Result.of(changed, List.of(plan.toTableRowCount(0, changed)), 0);
     }
 
     /**

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * rows that still match, because concurrent updates can move rows behind the pass. The job ends when a search finds no
  * row, or when it has twice deleted as many rows as a search had listed.
  *
+ * <p>An update whose rows stop matching is treated like a delete.
+ *
  * <p>The list is only in memory: a resumed job searches again. Confined to a thread.
  */
 final class KeylessDeleteChunker implements Chunker {

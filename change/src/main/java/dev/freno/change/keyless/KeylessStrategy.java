@@ -6,6 +6,7 @@ import dev.freno.change.chunk.StatementChunkWriter;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.plan.JobKind;
+import dev.freno.change.plan.RepeatSafety.DoneMark;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.Index;
 import dev.freno.change.sql.IndexAccessPlan;
@@ -37,7 +38,13 @@ public record KeylessStrategy(Chunker chunker, ChunkWriter writer) {
                     new KeylessCopyChunker(transactions, key, indexes),
                     new StatementChunkWriter(plan, plan.statements()));
         }
-        MatchingRows rows = new MatchingRows(matching.from(), matching.alias(), matching.where());
+        DoneMark doneMark = plan.repeatSafety().doneMark();
+        // With CASE, the server computes the new value only for matching rows. It might fail for the others.
+        String where = doneMark == null || doneMark.nullableValue().isEmpty()
+                ? matching.where()
+                : "(%1$s) AND CASE WHEN (%1$s) THEN (%2$s) IS DISTINCT FROM NULL END"
+                        .formatted(matching.where(), doneMark.nullableValue());
+        MatchingRows rows = new MatchingRows(matching.from(), matching.alias(), where);
         List<String> movedColumns =
                 plan.kind() instanceof JobKind.Move ? dialect.writableColumns(connection, table) : List.of();
         RowLocator locator = dialect instanceof PostgreSqlDialect

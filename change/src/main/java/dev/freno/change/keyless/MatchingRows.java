@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows that match the condition of a delete or a move.
+ * The rows that match the condition of a delete, a move or an update.
  *
  * <p>Immutable.
  *

@@ -15,6 +15,9 @@
  * DELETE FROM samples WHERE (clock &lt; 5000) AND item &gt; 7 AND item &lt;= 9 LIMIT 1000
  * </pre>
  *
+ * <p>On PostgreSQL, an update whose rows stop matching, such as {@code SET unit = 'ms' WHERE unit IS NULL}, is divided
+ * like a delete.
+ *
  * <p>An update by another session can move a row behind the job's position. So the job ends with a search for matching
  * rows in the whole table. A copy has no such safeguard, and goes along an index on both kinds of servers.
  */

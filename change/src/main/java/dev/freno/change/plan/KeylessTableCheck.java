@@ -17,7 +17,8 @@ import java.util.Set;
 
 /**
  * Refuses the jobs that are unsafe on a table without a unique key. Allowed are a delete or a move whose condition does
- * not depend on the job's own changes, and an {@code INSERT … SELECT} along an index.
+ * not depend on the job's own changes, an {@code INSERT … SELECT} along an index, and on PostgreSQL an update with a
+ * {@link RepeatSafety.DoneMark}.
  */
 final class KeylessTableCheck {
     /** On MySQL, a table with up to this many rows needs no index: scanning it once for each chunk is acceptable. */
@@ -30,6 +31,10 @@ final class KeylessTableCheck {
     private static final int MAX_ROWS_PER_INDEX_VALUE = 10_000;
 
     private static final String ADD_KEY_ADVICE = "Add a primary key, or a unique key whose columns are NOT NULL";
+
+    private static final String MARK_ROWS_ADVICE =
+            "An update needs no key if its rows stop matching, and its new values"
+                    + " do not read the assigned columns, as in SET unit = 'ms' WHERE unit IS NULL";
 
     private final Connection connection;
     private final Dialect dialect;
@@ -63,8 +68,11 @@ final class KeylessTableCheck {
             checkInsertSelect(indexes);
             return;
         }
-        if (!matching.deletesRows()) {
-            throw refusalException("freno could not tell which rows it has updated", ADD_KEY_ADVICE);
+        boolean isPostgres = dialect instanceof PostgreSqlDialect;
+        if (!matching.deletesRows() && (!isPostgres || plan.repeatSafety().doneMark() == null)) {
+            throw refusalException(
+                    "freno could not tell which rows it has updated",
+                    isPostgres ? ADD_KEY_ADVICE + ". " + MARK_ROWS_ADVICE : ADD_KEY_ADVICE);
         }
         if (!plan.reasonToCollectKeysFirst().isEmpty()) {
             throw refusalException(
@@ -82,7 +90,7 @@ final class KeylessTableCheck {
                 && !move.foreignKeys().cascades().isEmpty()) {
             throw refusalException("freno cannot make sure that a moved row has no children", ADD_KEY_ADVICE);
         }
-        if (!(dialect instanceof PostgreSqlDialect)) {
+        if (!isPostgres) {
             checkDeleteAllowsLimit();
             checkHasUsableIndex(indexes, matching);
         }

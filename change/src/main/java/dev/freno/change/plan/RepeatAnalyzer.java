@@ -1,5 +1,6 @@
 package dev.freno.change.plan;
 
+import dev.freno.change.plan.RepeatSafety.DoneMark;
 import dev.freno.change.plan.RepeatSafety.Level;
 import dev.freno.change.sql.Catalog.TriggerEvent;
 import dev.freno.change.sql.SqlTemplate;
@@ -15,10 +16,16 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The one place that decides whether a job is safe to repeat. Whatever it cannot prove is {@link Level#UNSAFE}. */
 final class RepeatAnalyzer {
+    /** The spellings of the time at which the transaction began, which is another one in each chunk. */
+    private static final Pattern TIME = Pattern.compile(
+            "(?i)\\b(now|today|age|localtime(stamp)?|current_(date|time|timestamp)|transaction_timestamp)\\b");
+
     private final JobEffects effects;
     private final List<String> key;
 
@@ -34,21 +41,70 @@ final class RepeatAnalyzer {
         if (statement.targets().get(0).assignments().isEmpty()) {
             return new RepeatSafety(selectsSameRows ? Level.SAME_RESULT : Level.PROCESSED_ROWS_ARE_GONE, "");
         }
+        DoneMark doneMark = selectsSameRows && key.isEmpty() ? findDoneMark(statement) : null;
         if (selectsSameRows && assignsSameValuesAgain()) {
-            return new RepeatSafety(Level.SAME_RESULT, "");
+            return new RepeatSafety(Level.SAME_RESULT, "", doneMark);
         }
         // A chunk tests the guard by the old keys of its rows, so the keys must stay.
-        String guard = selectsSameRows && !effects.mayChangeColumns(key) ? findGuardCondition(statement) : "";
-        return new RepeatSafety(guard.isEmpty() ? Level.UNSAFE : Level.IF_CHANGED_ROWS_STOP_MATCHING, guard);
+        String guard =
+                selectsSameRows && !effects.mayChangeColumns(key) ? findGuardCondition(statement, effects.terms()) : "";
+        return new RepeatSafety(guard.isEmpty() ? Level.UNSAFE : Level.IF_CHANGED_ROWS_STOP_MATCHING, guard, doneMark);
+    }
+
+    /**
+     * The application can make an updated row match again, so the new values must not depend on the old ones. And a term
+     * such as {@code seen < now()} is no mark, because it becomes true again by itself.
+     */
+    private @Nullable DoneMark findDoneMark(ChunkedStatement update) throws SQLException {
+        if (readsAssignedColumn()) {
+            return null;
+        }
+        List<ConditionTerm> lasting =
+                effects.terms().stream().filter(term -> !readsTime(term)).toList();
+        String guard = findGuardCondition(update, lasting);
+        if (!guard.isEmpty()) {
+            return new DoneMark(guard, "");
+        }
+        List<Assignment> assignments = update.targets().get(0).assignments();
+        for (Assignment assignment : assignments) {
+            Expression test = lasting.stream()
+                    .map(ConditionTerm::expression)
+                    .filter(term -> wordsAfterColumn(term).equals(List.of("IS", "NULL"))
+                            && update.columnsOf(assignment).containsAll(findColumns(term)))
+                    .findFirst()
+                    .orElse(null);
+            if (test == null
+                    || assignment.columns().size() > 1
+                    || !assignment.subscripts().isEmpty()) {
+                continue;
+            }
+            if (assignment.value().text().equalsIgnoreCase("DEFAULT")) {
+                return new DoneMark(test.text(), "");
+            }
+            // Skipping a row is only invisible if no trigger would have fired for it, and no other column would change.
+            if (assignments.size() == 1 && assignsSameValuesAgain()) {
+                return new DoneMark(test.text(), assignment.value().text());
+            }
+        }
+        return null;
+    }
+
+    private static boolean readsTime(ConditionTerm term) {
+        return term.indirect().stream().anyMatch(ExpressionEffects::readsClock)
+                || TIME.matcher(term.expression().text()).find();
+    }
+
+    private boolean readsAssignedColumn() {
+        return effects.reads().stream()
+                .filter(read -> read.purpose() == Read.Purpose.VALUE)
+                .anyMatch(effects::writesAnyColumnOf);
     }
 
     /** {@code SET b = a} does, unless {@code a} changes with it, as a generated column or {@code ON UPDATE} can make it do. */
     private boolean assignsSameValuesAgain() {
         return effects.triggers().isEmpty()
                 && effects.indirect().stream().allMatch(called -> called.isFreeOfSideEffects() && !called.isRandom())
-                && effects.reads().stream()
-                        .filter(read -> read.purpose() == Read.Purpose.VALUE)
-                        .noneMatch(effects::writesAnyColumnOf);
+                && !readsAssignedColumn();
     }
 
     /**
@@ -57,9 +113,9 @@ final class RepeatAnalyzer {
      * rows, so that the first updated row shows whether the job is safe. {@code total < 40} does not qualify in
      * {@code SET total = total + 30}: it becomes false for some rows, and stays true for others.
      */
-    private String findGuardCondition(ChunkedStatement update) throws SQLException {
+    private String findGuardCondition(ChunkedStatement update, List<ConditionTerm> terms) throws SQLException {
         List<String> guards = new ArrayList<>();
-        for (ConditionTerm term : effects.terms()) {
+        for (ConditionTerm term : terms) {
             Set<String> columns = findColumns(term.expression());
             boolean qualifies = !term.readsOtherRows() && !columns.isEmpty();
             for (String column : columns) {

@@ -1,5 +1,7 @@
 package dev.freno.change.plan;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Whether a job may start again at its first row after it has changed some rows, as it must if its checkpoint is missing
  * or unusable.
@@ -8,8 +10,24 @@ package dev.freno.change.plan;
  *
  * @param guardCondition for {@link Level#IF_CHANGED_ROWS_STOP_MATCHING}, the terms of the condition that have the same
  *     value for all updated rows; otherwise empty
+ * @param doneMark how to tell the rows that an update has yet to change; null if their values do not show that
  */
-public record RepeatSafety(Level level, String guardCondition) {
+public record RepeatSafety(
+        Level level, String guardCondition, @Nullable DoneMark doneMark) {
+    RepeatSafety(Level level, String guardCondition) {
+        this(level, guardCondition, null);
+    }
+
+    /**
+     * How an update such as {@code SET unit = 'ms' WHERE unit IS NULL} marks its rows as done. Such an update needs no
+     * key to remember its rows.
+     *
+     * @param pendingCondition the terms of the condition that must be false for each updated row
+     * @param nullableValue the {@code lower(name)} of {@code SET slug = lower(name) WHERE slug IS NULL}. The rows for which
+     *     it is {@code NULL} are as the update would leave them, and must be skipped. Empty for a constant
+     */
+    public record DoneMark(String pendingCondition, String nullableValue) {}
+
     /** What a second run from the first row does. */
     public enum Level {
         /** It has the same result as a single run, as with {@code SET b = a}. */

@@ -37,9 +37,10 @@ final class SlowChunkCauses {
     static List<String> findUnindexedForeignKeys(Connection connection, Dialect dialect, ChangePlan plan)
             throws SQLException {
         List<String> descriptions = new ArrayList<>();
-        List<String> tables = findTablesThatLoseRows(connection, dialect, plan);
+        Catalog catalog = Catalog.of(connection, dialect);
+        List<String> tables = findTablesThatLoseRows(catalog, plan);
         for (String table : tables) {
-            for (String columns : dialect.unindexedForeignKeys(connection, table)) {
+            for (String columns : catalog.unindexedForeignKeys(table)) {
                 descriptions.add(
                         table.equals(tables.get(0))
                                 ? columns + " refers to " + table
@@ -52,12 +53,10 @@ final class SlowChunkCauses {
     }
 
     /** Returns the table that the job deletes from, followed by the tables that its cascades reach. */
-    private static List<String> findTablesThatLoseRows(Connection connection, Dialect dialect, ChangePlan plan)
-            throws SQLException {
+    private static List<String> findTablesThatLoseRows(Catalog catalog, ChangePlan plan) throws SQLException {
         if (!plan.isDelete()) {
             return List.of();
         }
-        Catalog catalog = Catalog.of(connection, dialect);
         boolean isChildrenFirst = plan.kind() instanceof JobKind.ChildrenFirstDelete;
         List<String> tables =
                 new ArrayList<>(List.of(plan.tables().get(plan.tables().size() - 1)));
@@ -88,7 +87,7 @@ final class SlowChunkCauses {
                 addTriggers(catalog, plan.tables().get(i), event, triggers);
             }
         }
-        for (String table : findTablesThatLoseRows(connection, dialect, plan)) {
+        for (String table : findTablesThatLoseRows(catalog, plan)) {
             addTriggers(catalog, table, Catalog.TriggerEvent.DELETE, triggers);
         }
         return triggers;

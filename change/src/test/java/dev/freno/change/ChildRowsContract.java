@@ -87,6 +87,28 @@ interface ChildRowsContract {
         assertThat(database().countRows("tenants")).isEqualTo(20);
     }
 
+    /** Regression: a delete in a large schema printed hundreds of lines, most of them about no rows. */
+    @Test
+    default void cascadesToManyTablesAreReportedInAFewLines() throws SQLException {
+        ConcurrentWritesFixture db = database();
+        db.executeSql(
+                "CREATE TABLE tenants (id INT PRIMARY KEY)", "INSERT INTO tenants SELECT n FROM numbers WHERE n < 20");
+        for (int i = 0; i < 12; i++) {
+            db.executeSql(
+                    "CREATE TABLE child" + i + " (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES "
+                            + (i == 11 ? "child10" : "tenants") + " (id) ON DELETE CASCADE)",
+                    "INSERT INTO child" + i + " SELECT id FROM tenants WHERE id BETWEEN 4 AND " + (i == 11 ? 4 : i));
+        }
+
+        db.createJob(new ChangeTask.Delete("tenants", "id > 0", null)).runNextStep();
+
+        assertThat(db.notices)
+                .filteredOn(line -> line.contains("child"))
+                .hasSize(6)
+                .startsWith("child10: 7 rows will be deleted by ON DELETE CASCADE (id refers to tenants)")
+                .endsWith("Further foreign keys can delete or update rows of child11, child4, child5.");
+    }
+
     /** The job is stopped and resumed after every few chunks. */
     @ParameterizedTest
     @ValueSource(strings = {"", "ON DELETE CASCADE"})

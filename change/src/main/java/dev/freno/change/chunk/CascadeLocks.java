@@ -28,13 +28,6 @@ final class CascadeLocks {
     /** The select list that {@link #lockDescendants} needs for each parent. A locked row keeps its {@code ctid}. */
     static final String ROW_ADDRESS = "tableoid, ctid";
 
-    /** {@code FOR UPDATE} needs the right {@code UPDATE}, and skips the rows that no policy allows the role to update. */
-    private static final String CAN_LOCK = """
-            SELECT 1 FROM pg_class c WHERE oid = CAST(? AS oid) AND has_schema_privilege(relnamespace, 'USAGE')
-                AND has_table_privilege(oid, 'SELECT') AND has_any_column_privilege(oid, 'UPDATE')
-                AND (NOT row_security_active(oid) OR EXISTS (SELECT 1 FROM pg_policy, unnest(polroles) r
-                    WHERE polrelid = c.oid AND polcmd IN ('*', 'w') AND CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END))""";
-
     private record LockedRows(String table, List<Map<String, String>> addresses) {}
 
     private final String root;
@@ -48,24 +41,18 @@ final class CascadeLocks {
         this.root = root;
     }
 
-    static boolean canLockRows(Connection connection, Catalog catalog, TableId table) throws SQLException {
-        return !Sql.queryString(connection, CAN_LOCK, catalog.objectId(table)).isEmpty();
-    }
-
     /**
      * Reads the foreign keys below a table.
      *
      * @param followsRestrict whether the job also deletes the children that do not cascade
      */
-    static CascadeLocks read(Connection connection, Catalog catalog, TableId table, boolean followsRestrict)
-            throws SQLException {
+    static CascadeLocks read(Catalog catalog, TableId table, boolean followsRestrict) throws SQLException {
         CascadeLocks locks = new CascadeLocks(table.name());
-        locks.addChildren(connection, catalog, table, canLockRows(connection, catalog, table), followsRestrict);
+        locks.addChildren(catalog, table, catalog.mayLockRows(table), followsRestrict);
         return locks;
     }
 
-    private void addChildren(
-            Connection connection, Catalog catalog, TableId parent, boolean isLocked, boolean followsRestrict)
+    private void addChildren(Catalog catalog, TableId parent, boolean isLocked, boolean followsRestrict)
             throws SQLException {
         List<ForeignKey> lockedKeys = new ArrayList<>();
         if (isLocked && childKeys.putIfAbsent(parent.name(), lockedKeys) != null) {
@@ -76,13 +63,13 @@ final class CascadeLocks {
                 continue;
             }
             TableId child = catalog.resolveExisting(key.child());
-            if (isLocked && canLockRows(connection, catalog, child)) {
+            if (isLocked && catalog.mayLockRows(child)) {
                 lockedKeys.add(key);
                 if (key.onDelete() != ReferentialAction.SET_NULL) {
-                    addChildren(connection, catalog, child, true, followsRestrict);
+                    addChildren(catalog, child, true, followsRestrict);
                 }
             } else if (unprotectedTables.add(child)) {
-                addChildren(connection, catalog, child, false, followsRestrict);
+                addChildren(catalog, child, false, followsRestrict);
             }
         }
     }

@@ -48,9 +48,9 @@ public final class ChunkLocks {
         TableId table = catalog.resolveExisting(plan.key().table());
         this.plan = plan;
         this.hasKeyList = writer instanceof KeyListChunkWriter;
-        this.canLockRows = CascadeLocks.canLockRows(connection, catalog, table);
+        this.canLockRows = catalog.mayLockRows(table);
         this.cascades = plan.isDelete()
-                ? CascadeLocks.read(connection, catalog, table, plan.kind() instanceof JobKind.ChildrenFirstDelete)
+                ? CascadeLocks.read(catalog, table, plan.kind() instanceof JobKind.ChildrenFirstDelete)
                 : null;
         this.hasEnoughRights =
                 (!reliesOnRowLocks(writer) || (canLockRows && dialect.canLockRows(connection, table.name())))

@@ -10,12 +10,15 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,9 @@ public final class CascadeReport {
      * is not yet known.
      */
     private static final int TYPICAL_CHUNK_ROWS = 1_000;
+
+    /** With more foreign keys than this, only those that reach the most rows get a line of their own. */
+    private static final int MAX_LINES = 5;
 
     /** The time budget for counting child rows. Further child tables are reported without a count. */
     private static final Duration COUNTING_TIME = Duration.ofSeconds(3);
@@ -78,7 +84,22 @@ public final class CascadeReport {
     }
 
     /**
-     * Returns a message for each affected child table, and a warning if one parent row has more descendants than a
+     * What the last foreign key of a chain does to its child table.
+     *
+     * @param sample null if the rows were not counted
+     */
+    private record Effect(ForeignKey key, @Nullable ChildRowCount sample, boolean isLowerBound) {
+        long countedRows() {
+            return sample == null ? 0 : sample.rows();
+        }
+
+        boolean mayChangeRows() {
+            return sample == null || sample.rows() > 0 || isLowerBound || sample.parents() >= MAX_SAMPLED_PARENTS;
+        }
+    }
+
+    /**
+     * Returns a few lines about the affected child tables, and a warning if one parent row has more descendants than a
      * chunk has rows.
      *
      * @param parents null if the job has no single condition; the child tables are then named without counts
@@ -87,11 +108,20 @@ public final class CascadeReport {
         long deadline = System.nanoTime() + COUNTING_TIME.toNanos();
         List<List<ForeignKey>> chains = foreignKeyChains();
         List<@Nullable ChildRowCount> samples = new ArrayList<>();
+        Map<List<ForeignKey>, ChildRowCount> emptyChains = new HashMap<>();
         for (List<ForeignKey> chain : chains) {
-            samples.add(parents != null && System.nanoTime() - deadline < 0 ? countChildRows(parents, chain) : null);
+            // A chain that reaches no row in one table reaches none in that table's children.
+            ChildRowCount sample = emptyChains.get(chain.subList(0, chain.size() - 1));
+            if (sample == null && parents != null && System.nanoTime() - deadline < 0) {
+                sample = countChildRows(parents, chain);
+            }
+            if (sample != null && sample.rows() == 0) {
+                emptyChains.put(chain, sample);
+            }
+            samples.add(sample);
         }
         Set<String> undercounted = tablesWithSeveralCascadePaths(chains, samples);
-        List<String> lines = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         List<ChildRowCount> cascadeCounts = new ArrayList<>();
         boolean isComplete = true;
         for (int i = 0; i < chains.size(); i++) {
@@ -99,8 +129,7 @@ public final class CascadeReport {
             ForeignKey last = chain.get(chain.size() - 1);
             ChildRowCount sample = samples.get(i);
             boolean isLowerBound = chain.stream().anyMatch(key -> undercounted.contains(key.parent()));
-            lines.add(displayName(last.child()) + ": " + formatRowCount(sample, isLowerBound) + " "
-                    + describeOnDeleteAction(last) + " (" + describeForeignKey(last) + ")" + describeSample(sample));
+            effects.add(new Effect(last, sample, isLowerBound));
             if (!isChildrenFirst || last.onDelete() == ReferentialAction.SET_NULL) {
                 isComplete &= sample != null
                         && sample.parents() < MAX_SAMPLED_PARENTS
@@ -112,6 +141,7 @@ public final class CascadeReport {
             }
         }
         transactions.connection().setAutoCommit(true);
+        List<String> lines = describeEffects(effects);
         long largest = cascadeCounts.stream()
                 .mapToLong(ChildRowCount::maxRowsPerParent)
                 .sum();
@@ -127,6 +157,40 @@ public final class CascadeReport {
         } else if (!isComplete) {
             lines.add("Not all child rows were counted. If a row of " + displayName(table)
                     + " has many, the server changes them in one transaction." + advice);
+        }
+        return lines;
+    }
+
+    private List<String> describeEffects(List<Effect> effects) throws SQLException {
+        List<Effect> shown = effects.size() <= MAX_LINES
+                ? effects
+                : effects.stream()
+                        .filter(effect -> effect.countedRows() > 0)
+                        .sorted(Comparator.comparingLong(Effect::countedRows).reversed())
+                        .limit(MAX_LINES)
+                        .toList();
+        List<String> lines = new ArrayList<>();
+        Set<String> others = new TreeSet<>();
+        for (Effect effect : shown) {
+            ForeignKey key = effect.key();
+            lines.add(displayName(key.child()) + ": " + formatRowCount(effect.sample(), effect.isLowerBound()) + " "
+                    + describeOnDeleteAction(key) + " (" + describeForeignKey(key) + ")"
+                    + describeSample(effect.sample()));
+        }
+        for (Effect effect : effects) {
+            if (effect.mayChangeRows() && !shown.contains(effect)) {
+                others.add(displayName(effect.key().child()));
+            }
+        }
+        // With --children-first, freno deletes rows that the schema would protect, so the user must see each table.
+        List<String> named = others.stream()
+                .limit(isChildrenFirst ? others.size() : MAX_LINES)
+                .toList();
+        if (!others.isEmpty()) {
+            lines.add((shown.isEmpty() ? "Foreign keys" : "Further foreign keys") + " can delete or update rows of "
+                    + String.join(", ", named)
+                    + (named.size() < others.size() ? " and " + number(others.size() - named.size()) + " more" : "")
+                    + ".");
         }
         return lines;
     }

@@ -72,7 +72,8 @@ public interface Catalog {
     }
 
     /** Resolves a name as the session would; null if there is no such table or view. */
-    @Nullable TableId resolve(String table) throws SQLException;
+    @Nullable
+    TableId resolve(String table) throws SQLException;
 
     /** Resolves a name that must exist, because the server has accepted a statement with that name. */
     default TableId resolveExisting(String table) throws SQLException {
@@ -95,6 +96,11 @@ public interface Catalog {
         return "0";
     }
 
+    /** Whether the role may lock a table's rows with {@code FOR UPDATE}. Only answered for PostgreSQL. */
+    default boolean mayLockRows(TableId table) throws SQLException {
+        return true;
+    }
+
     /** Returns the canonical names of all tables in the same schema as the given table. */
     List<String> tablesInSameSchema(String table) throws SQLException;
 
@@ -103,6 +109,15 @@ public interface Catalog {
 
     /** Returns the foreign keys that reference the given table, including self-references. */
     List<ForeignKey> foreignKeysTo(String table) throws SQLException;
+
+    /**
+     * Returns the foreign keys that reference a table and have no index on the child's columns, such as
+     * {@code items (order_id)}. Deleting one parent row then scans the whole child table. Empty on MySQL, which always
+     * creates that index.
+     */
+    default List<String> unindexedForeignKeys(String table) throws SQLException {
+        return List.of();
+    }
 
     /** Returns the triggers and PostgreSQL rules that fire on an {@code INSERT}, {@code UPDATE} or {@code DELETE} on a table. */
     List<Routine> triggers(String table, TriggerEvent event) throws SQLException;
@@ -178,7 +193,8 @@ public interface Catalog {
     }
 
     /** Returns the {@code SELECT} that defines a view; null if the account may not read the definition. */
-    @Nullable String viewDefinition(TableId view) throws SQLException;
+    @Nullable
+    String viewDefinition(TableId view) throws SQLException;
 
     /**
      * Whether a foreign key that the account cannot see may change a table: one of the table itself, or one of a table

@@ -82,7 +82,8 @@ public interface Dialect {
      * @param alias the table's alias prefix in the query, such as {@code o.}; can be empty
      * @return null if the query would scan the whole table
      */
-    @Nullable IndexAccessPlan explainIndexAccess(Connection connection, String table, String alias, String select)
+    @Nullable
+    IndexAccessPlan explainIndexAccess(Connection connection, String table, String alias, String select)
             throws SQLException;
 
     /** Returns a table's row count according to the server's statistics; 0 if there are no statistics. */
@@ -148,15 +149,6 @@ public interface Dialect {
      * Returns whether a table has a self-referencing foreign key with {@code ON DELETE RESTRICT} or {@code NO ACTION}.
      */
     boolean hasRestrictingSelfReference(Connection connection, String table) throws SQLException;
-
-    /**
-     * Returns the foreign keys that reference a table and have no index on the child's columns, such as
-     * {@code items (order_id)}. Deleting one parent row then scans the whole child table. Empty on MySQL, which always
-     * creates that index.
-     */
-    default List<String> unindexedForeignKeys(Connection connection, String table) throws SQLException {
-        return List.of();
-    }
 
     /**
      * Returns the name of a non-transactional storage engine, such as MyISAM, if the table or a table named in its

@@ -68,8 +68,23 @@ final class PostgreSqlCatalog implements Catalog {
             WHERE conrelid IN (SELECT id FROM part) AND condeferrable AND contype IN ('p', 'u', 'x') AND conparentid = 0
             GROUP BY c.oid, conname, contype""";
 
+    /** {@code FOR UPDATE} needs the right {@code UPDATE}, and skips the rows that no policy allows the role to update. */
+    private static final String MAY_LOCK_ROWS = """
+            SELECT 1 FROM pg_class c WHERE oid = CAST(? AS oid) AND has_schema_privilege(relnamespace, 'USAGE')
+                AND has_table_privilege(oid, 'SELECT') AND has_any_column_privilege(oid, 'UPDATE')
+                AND (NOT row_security_active(oid) OR EXISTS (SELECT 1 FROM pg_policy, unnest(polroles) r
+                    WHERE polrelid = c.oid AND polcmd IN ('*', 'w') AND CASE r WHEN 0 THEN true ELSE pg_has_role(r, 'USAGE') END))""";
+
+    private static final String UNINDEXED = """
+            SELECT conrelid::regclass || ' (' || (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute
+              WHERE attrelid = conrelid AND attnum = ANY (conkey)) || ')' AS child
+            FROM pg_constraint WHERE contype = 'f' AND confrelid = CAST(? AS oid) AND NOT EXISTS (
+              SELECT 1 FROM pg_index WHERE indrelid = conrelid AND indisvalid
+                AND (indkey::int2[])[0:cardinality(conkey) - 1] @> conkey)""";
+
     private final Connection connection;
     private final CatalogQueries queries;
+    private final PostgreSqlTableQueries tableQueries;
     private final Dialect dialect;
     private final PostgreSqlNames spellings;
     private final PostgreSqlRoutines routines;
@@ -81,9 +96,10 @@ final class PostgreSqlCatalog implements Catalog {
     PostgreSqlCatalog(Connection connection, Dialect dialect) {
         this.connection = connection;
         this.queries = new CatalogQueries(connection);
+        this.tableQueries = new PostgreSqlTableQueries(queries);
         this.dialect = dialect;
         this.spellings = new PostgreSqlNames(queries);
-        this.routines = new PostgreSqlRoutines(queries, spellings);
+        this.routines = new PostgreSqlRoutines(queries, tableQueries, spellings);
     }
 
     private String canonicalName(String table) throws SQLException {
@@ -177,9 +193,10 @@ final class PostgreSqlCatalog implements Catalog {
     @Override
     public List<ForeignKey> foreignKeysTo(String table) throws SQLException {
         List<ForeignKey> keys = new ArrayList<>();
-        for (Map<String, String> row : queries.rows(FOREIGN_KEYS, oidOf(table))) {
+        for (Map<String, String> row : tableQueries.rows(FOREIGN_KEYS, oidOf(table), this::noteChildTable)) {
             if (!oids.containsKey(row.getOrDefault("child", ""))) {
-                queries.rows(TABLES + "c.oid = CAST(? AS oid)", row.getOrDefault("conrelid", "0"))
+                tableQueries
+                        .rows(TABLES + "c.oid = CAST(? AS oid)", row.getOrDefault("conrelid", "0"))
                         .forEach(this::toTableId);
             }
             keys.add(new ForeignKey(
@@ -192,6 +209,24 @@ final class PostgreSqlCatalog implements Catalog {
                     parseReferentialAction(row.getOrDefault("confupdtype", ""))));
         }
         return keys;
+    }
+
+    private void noteChildTable(Map<String, String> foreignKey) {
+        tableQueries.addChild(
+                foreignKey.getOrDefault("conrelid", "0"),
+                parseReferentialAction(foreignKey.getOrDefault("confdeltype", "")) == ReferentialAction.RESTRICT);
+    }
+
+    @Override
+    public List<String> unindexedForeignKeys(String table) throws SQLException {
+        return tableQueries.rows(UNINDEXED, oidOf(table)).stream()
+                .map(row -> row.getOrDefault("child", ""))
+                .toList();
+    }
+
+    @Override
+    public boolean mayLockRows(TableId table) throws SQLException {
+        return !tableQueries.rows(MAY_LOCK_ROWS, oidOf(table.name())).isEmpty();
     }
 
     private static ReferentialAction parseReferentialAction(String letter) {

@@ -43,13 +43,6 @@ public final class PostgreSqlDialect implements Dialect {
             SELECT quote_ident(name) AS name, format_type(type, modifier) AS declaration
             FROM typed JOIN pg_type ON oid = type WHERE typtype <> 'd'""";
 
-    private static final String UNINDEXED = """
-            SELECT conrelid::regclass || ' (' || (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute
-              WHERE attrelid = conrelid AND attnum = ANY (conkey)) || ')'
-            FROM pg_constraint WHERE contype = 'f' AND confrelid = to_regclass(?) AND NOT EXISTS (
-              SELECT 1 FROM pg_index WHERE indrelid = conrelid AND indisvalid
-                AND (indkey::int2[])[0:cardinality(conkey) - 1] @> conkey)""";
-
     private static final String OWN_KEYS = "SELECT conname FROM pg_constraint WHERE contype = 'f'"
             + " AND conrelid = to_regclass(?) AND confrelid = conrelid AND confdeltype IN ('a', 'r')";
 
@@ -272,11 +265,6 @@ public final class PostgreSqlDialect implements Dialect {
     @Override
     public boolean hasRestrictingSelfReference(Connection connection, String table) throws SQLException {
         return !Sql.queryColumn(connection, OWN_KEYS, regclassName(table)).isEmpty();
-    }
-
-    @Override
-    public List<String> unindexedForeignKeys(Connection connection, String table) throws SQLException {
-        return Sql.queryColumn(connection, UNINDEXED, regclassName(table));
     }
 
     @Override

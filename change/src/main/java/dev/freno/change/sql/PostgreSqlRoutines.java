@@ -113,10 +113,12 @@ final class PostgreSqlRoutines {
             Set.of("suppress_redundant_updates_trigger", "triggered_change_notification", "insert_blocker");
 
     private final CatalogQueries queries;
+    private final PostgreSqlTableQueries tableQueries;
     private final PostgreSqlNames spellings;
     private final Map<String, List<Map<String, String>>> functionsByName = new HashMap<>();
 
-    PostgreSqlRoutines(CatalogQueries queries, PostgreSqlNames spellings) {
+    PostgreSqlRoutines(CatalogQueries queries, PostgreSqlTableQueries tableQueries, PostgreSqlNames spellings) {
+        this.tableQueries = tableQueries;
         this.queries = queries;
         this.spellings = spellings;
     }
@@ -176,7 +178,7 @@ final class PostgreSqlRoutines {
         int triggerTypeBit = event == TriggerEvent.INSERT ? 4 : event == TriggerEvent.DELETE ? 8 : 16;
         String ruleType = event == TriggerEvent.INSERT ? "3" : event == TriggerEvent.DELETE ? "4" : "2";
         List<Routine> triggers = new ArrayList<>();
-        for (Map<String, String> row : queries.rows(TRIGGERS, tableOid, triggerTypeBit)) {
+        for (Map<String, String> row : tableQueries.rows(TRIGGERS, tableOid, triggerTypeBit)) {
             String function = row.getOrDefault("proname", "");
             String source = row.getOrDefault("source", "");
             if (source.isEmpty() && COLUMN_SETTING_TRIGGERS.contains(function)) {
@@ -200,7 +202,7 @@ final class PostgreSqlRoutines {
                                     .lines()
                                     .toList())));
         }
-        for (Map<String, String> row : queries.rows(RULES, tableOid, ruleType)) {
+        for (Map<String, String> row : tableQueries.rows(RULES, tableOid, ruleType)) {
             triggers.add(new Routine(
                     row.getOrDefault("rulename", ""),
                     "",

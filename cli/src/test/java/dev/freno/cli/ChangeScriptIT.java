@@ -121,6 +121,21 @@ class ChangeScriptIT {
     }
 
     @Test
+    void refusalIsPrintedOnceAndDoesNotContradictItsWayOut() throws Exception {
+        server.execute(
+                "create table script_it.old like script_it.t",
+                "create table script_it.search (id int primary key)",
+                "create trigger script_it.unlist after delete on script_it.t for each row delete from search where id = old.id");
+
+        try (FrenoProcess job =
+                change(List.of(), "INSERT INTO old SELECT * FROM t WHERE {chunk}", "DELETE FROM t WHERE {chunk}")) {
+            assertThat(job.awaitExit()).as(job.err()).isOne();
+            assertThat(job.err()).containsOnlyOnce("add --allow-triggers");
+            assertThat(job.err().strip()).endsWith("Nothing was changed.");
+        }
+    }
+
+    @Test
     void childrenFirstDeletesKeylessChildRowsWithoutACascadeAndCountsEachTable() throws Exception {
         server.execute(
                 "create table script_it.c (t int, foreign key (t) references script_it.t (id))",

@@ -7,8 +7,10 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlTemplate;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +58,7 @@ final class ScriptAdvisor {
                 List<String> advice = outcome.script().texts();
                 return new RefusedException(
                         refusal.reason(),
-                        String.join("\n", causes) + describeUpkeep(script) + describeEdits(script, advice),
+                        describeCauses(causes) + describeUpkeep(script) + describeEdits(script, advice),
                         advice);
             }
         }
@@ -65,8 +67,7 @@ final class ScriptAdvisor {
                     ? new StepPlanner(script, this, session, causes).describeSteps(listener)
                     : "";
             return new RefusedException(
-                    steps.isEmpty() ? refusal.reason() : Reason.NEEDS_SEPARATE_STEPS,
-                    String.join("\n", causes) + steps);
+                    steps.isEmpty() ? refusal.reason() : Reason.NEEDS_SEPARATE_STEPS, describeCauses(causes) + steps);
         }
     }
 
@@ -91,6 +92,29 @@ final class ScriptAdvisor {
                 return new Outcome(script, false, null, -1, causes);
             }
         }
+    }
+
+    /**
+     * Prints each cause once. A job with {@code {chunk}} and its plain form are often refused for the same cause, and so are
+     * several statements of a script, which are then quoted below the one cause.
+     */
+    private static String describeCauses(Set<String> causes) {
+        Map<String, List<String>> detailsByCause = new LinkedHashMap<>();
+        for (String message : causes) {
+            List<String> lines = message.lines().toList();
+            List<String> details =
+                    detailsByCause.computeIfAbsent(lines.get(0).replaceFirst(":$", ""), cause -> new ArrayList<>());
+            List<String> added = lines.subList(1, lines.size());
+            if (!details.containsAll(added)) {
+                details.addAll(added);
+            }
+        }
+        List<String> lines = new ArrayList<>();
+        detailsByCause.forEach((cause, details) -> {
+            lines.add(causes.stream().anyMatch(message -> message.startsWith(cause + ":\n")) ? cause + ":" : cause);
+            lines.addAll(details);
+        });
+        return String.join("\n", lines);
     }
 
     /** Lists the statements that the suggestion leaves out, but that the user will still want to run. */

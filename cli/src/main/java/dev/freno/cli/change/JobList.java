@@ -4,6 +4,7 @@ import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
 import dev.freno.change.GuardedPlan;
 import dev.freno.change.RetryPolicy;
+import dev.freno.change.plan.FiredTriggers;
 import dev.freno.change.script.Script;
 import dev.freno.change.script.ScriptRun;
 import dev.freno.change.script.SideStatement;
@@ -97,6 +98,9 @@ final class JobList {
                     ? "Nothing was changed. freno has checked the changed script, and accepts it."
                     : "Nothing was changed. freno has checked this command, and accepts it:\n"
                             + command.apply(refusal.advice());
+        }
+        if (String.valueOf(refusal.getMessage()).contains(FiredTriggers.WAY_OUT)) {
+            return "Nothing was changed.";
         }
         return switch (refusal.reason()) {
             case UNCOPIED_CHILD_ROWS -> "Nothing was changed. After these commands, repeat this one.";

@@ -25,7 +25,7 @@ from collections import defaultdict
 from typing import Any, NamedTuple
 from urllib.parse import SplitResult, quote, unquote, urlsplit
 
-__version__ = "1.4.0"
+__version__ = "1.5.0"
 
 _LOG = logging.getLogger("freno")
 _AGENT = f"freno-client/{__version__} Python"

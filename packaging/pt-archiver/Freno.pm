@@ -22,7 +22,7 @@ use JSON::PP    ();
 use List::Util  qw(min);
 use Time::HiRes qw(sleep clock_gettime CLOCK_MONOTONIC);
 
-our $VERSION = '1.4.0';
+our $VERSION = '1.5.0';
 
 # Small chunks and transactions share an answer for this long.
 use constant SECONDS_VALID => 0.1;

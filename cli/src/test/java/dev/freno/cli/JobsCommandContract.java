@@ -10,9 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code freno jobs} on each kind of database. Extends the other contract to share its server. */
 abstract class JobsCommandContract extends ChangeRunContract {
@@ -95,11 +99,17 @@ abstract class JobsCommandContract extends ChangeRunContract {
         assertThat(runJobsCommand("job", 0)).contains("by alice");
     }
 
-    @Test
-    void waitingJobWithoutTheTableIsListedAndStoppedThroughItsSession(@TempDir Path directory) throws SQLException {
+    /** Regression: MariaDB's process list hid a job that paused for {@code --max-rate}, so it could not be stopped. */
+    @ParameterizedTest
+    @ValueSource(strings = {HELD, "--max-rate=1"})
+    void waitingJobWithoutTheTableIsListedAndStoppedThroughItsSession(String flag, @TempDir Path directory)
+            throws SQLException {
+        execute(IntStream.rangeClosed(3, 300)
+                .mapToObj(id -> "(" + id + ", 1)")
+                .collect(Collectors.joining(", ", "insert into items values ", "")));
         createOrdinaryAccount();
         try (FrenoProcess job =
-                startChangeCommandAs("clerk", directory, HELD, "UPDATE items SET order_id = 0 WHERE id > 0")) {
+                startChangeCommandAs("clerk", directory, flag, "UPDATE items SET order_id = 0 WHERE id > 0")) {
             Eventually.eventually("the start", NodeFixture.SOON, () -> job.out().contains("No checkpoint is saved"));
             String id = job.out().replaceFirst("(?s).*id is (\\w+).*", "$1");
             assertThat(awaitListing(id)).contains("clerk");

@@ -71,10 +71,6 @@ final class StatusExchange {
         return registry != null;
     }
 
-    boolean isJobWaiting() {
-        return run.view().lastRefusalIfThrottledLong(REPORTED_HOLD) != null;
-    }
-
     /** Stops the run if a stop request is in force. */
     void readStopRequest(Connection connection) throws SQLException {
         StopRequest request = JobRegistry.inTransaction(connection, open -> {

@@ -37,8 +37,10 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
     /** The run's end is not reported if an exchange hangs for longer than this. */
     private static final long CLOSE_SECONDS = 2;
 
-    /** MariaDB's process list shows only running statements, so a waiting job without {@code freno_jobs} runs this one. */
-    private static final String STAY_VISIBLE_IN_MYSQL = "DO SLEEP(0.05)";
+    /** MariaDB's process list shows only running statements, so a pausing job without {@code freno_jobs} runs this one. */
+    private static final String STAY_VISIBLE_IN_MYSQL = "DO SLEEP(0.04)";
+
+    private static final long VISIBLE_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
 
     private final Database database;
     private final RunContext run;
@@ -59,6 +61,7 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
     private @Nullable Connection ownConnection;
     private long ownConnectionUsedNanos;
     private long exchangedNanos = System.nanoTime();
+    private long visibleNanos = exchangedNanos;
     private long nextLoginNanos = exchangedNanos;
     private long loginPauseNanos = OVERDUE_NANOS;
     private volatile long dueNanos = exchangedNanos;
@@ -100,7 +103,7 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
     public void beforeWait() {
         if (isDue() && exchanging.tryLock()) {
             try {
-                exchangeOnJobConnection(false);
+                exchangeOnJobConnection();
             } finally {
                 exchanging.unlock();
             }
@@ -124,7 +127,10 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
             try {
                 synchronized (lending) {
                     if (isLent && isDue()) {
-                        exchangeOnJobConnection(true);
+                        exchangeOnJobConnection();
+                    }
+                    if (isLent && !run.isPostgres() && !exchange.hasTable()) {
+                        appearInProcessList();
                     }
                 }
                 if (isOwnConnectionDue()) {
@@ -138,7 +144,7 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         }
     }
 
-    private void exchangeOnJobConnection(boolean isBorrowed) {
+    private void exchangeOnJobConnection() {
         TransactionRunner session = jobSession;
         if (session == null || !session.hasOpenConnection() || run.stop().stopCause() != null) {
             return;
@@ -155,9 +161,6 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
             exchangeOn(connection);
             if (!run.isPostgres()) {
                 kills.examineServer(connection);
-                if (isBorrowed && !exchange.hasTable() && exchange.isJobWaiting()) {
-                    Sql.execute(connection, STAY_VISIBLE_IN_MYSQL);
-                }
                 if (!connection.getAutoCommit()) {
                     connection.rollback();
                 }
@@ -167,6 +170,25 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
                 session.disconnect();
             }
         }
+    }
+
+    private void appearInProcessList() {
+        TransactionRunner session = jobSession;
+        if (isClosed
+                || session == null
+                || !session.hasOpenConnection()
+                || System.nanoTime() - visibleNanos < VISIBLE_INTERVAL_NANOS) {
+            return;
+        }
+        Connection connection = session.connection();
+        try {
+            JobRegistry.inTransaction(connection, open -> Sql.execute(open, STAY_VISIBLE_IN_MYSQL));
+        } catch (SQLException failed) {
+            if (isBroken(connection)) {
+                session.disconnect();
+            }
+        }
+        visibleNanos = System.nanoTime();
     }
 
     private static boolean isBroken(Connection connection) {

@@ -23,8 +23,13 @@ final class JobStopper {
     /** The time in which a job whose session was ended reconnects, finds the cause, and exits. */
     private static final Duration EXIT_TIME = Duration.ofSeconds(2);
 
+    private static final Duration STARTING_TIME = Duration.ofSeconds(5);
+
     /** Behind a pooler, a job does not notice the end of a session that it is not using at that moment. */
     private static final int MAX_TERMINATIONS = 5;
+
+    private static final String NEEDED_RIGHTS =
+            "Use the job's own account, or one with SELECT, INSERT and UPDATE on freno_jobs if the job reports there.";
 
     private final Connection connection;
     private final List<JobRegistry> tables;
@@ -71,15 +76,18 @@ final class JobStopper {
         List<JobSession> sessions = findSessions();
         if (sessions.isEmpty() && tablesOfJob.isEmpty()) {
             throw new IOException("this account sees no job " + id + " in this database. '" + FrenoCommand.programName()
-                    + " jobs' lists the jobs");
+                    + " jobs' lists the jobs" + (tables.isEmpty() ? ". " + NEEDED_RIGHTS : ""));
         }
         if (sessions.isEmpty()) {
             return "The job " + id + " is not running.\n" + refusal;
         }
-        terminate(sessions);
+        if (!tablesOfJob.isEmpty() && awaitEndOfSessions()) {
+            return "The job " + id + " has stopped.\n" + refusal;
+        }
+        terminate(findSessions());
         return "The sessions of the job " + id + " were ended, and the job has stopped.\n"
                 + (tablesOfJob.isEmpty()
-                        ? "It has no row in freno_jobs, so nothing keeps it from being started again."
+                        ? "This account sees no row of the job in freno_jobs, so nothing keeps it from being started again."
                         : refusal);
     }
 
@@ -122,6 +130,17 @@ final class JobStopper {
         throw new IOException("the job " + id + " has not stopped yet. The request to stop stays in force");
     }
 
+    /** A run that is still being planned has not written its status yet, but reads the request within a few seconds. */
+    private boolean awaitEndOfSessions() throws SQLException, InterruptedException {
+        long giveUpNanos = System.nanoTime() + STARTING_TIME.toNanos();
+        for (; System.nanoTime() - giveUpNanos < 0; Thread.sleep(POLL)) {
+            if (findSessions().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void terminate(List<JobSession> found) throws SQLException, IOException, InterruptedException {
         List<JobSession> sessions = found;
         for (int round = 0; !sessions.isEmpty(); round++) {
@@ -134,9 +153,11 @@ final class JobStopper {
                     session.terminate(connection);
                 } catch (SQLException denied) {
                     throw new IOException(
-                            "the job " + id + " does not report to freno_jobs, so it can only be stopped by ending its"
-                                    + " session " + session.number() + ", which has failed: "
-                                    + SqlFailure.of(denied).message(),
+                            "this account sees no running job " + id
+                                    + " in freno_jobs, and cannot end the job's session "
+                                    + session.number() + " instead: "
+                                    + SqlFailure.of(denied).message()
+                                    + (tables.isEmpty() ? "\n" + NEEDED_RIGHTS : ""),
                             denied);
                 }
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.change.pace.SessionCounter;
 import dev.freno.lab.Eventually;
+import dev.freno.lab.FaultProxy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -161,6 +162,38 @@ abstract class ChangeRunContract {
             assertThat(job.out()).contains("\"StoppedBy\":\"killed-session\"");
         }
         assertThat(queryLong("select count(*) from orders")).isEqualTo(4);
+    }
+
+    /** A shutdown ends a session with the same error as a kill does. */
+    @Test
+    void jobContinuesAfterALostConnectionAndAfterARestart(@TempDir Path directory) throws SQLException {
+        addOrdersUpTo(2_000);
+        try (FaultProxy network = FaultProxy.startForPort(databases.port());
+                FrenoProcess job = FrenoProcess.start(
+                        directory,
+                        "change",
+                        "--database=" + databases.url().replace(":" + databases.port(), ":" + network.port()),
+                        "--freno=" + service.url(),
+                        "--store=main1",
+                        "--max-rate=10",
+                        "DELETE FROM orders WHERE total > 0")) {
+            awaitTwoMoreChunks(job);
+            network.resetConnections();
+            awaitTwoMoreChunks(job);
+            databases.restartServer();
+            awaitTwoMoreChunks(job);
+            job.terminate();
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
+        }
+    }
+
+    /** The first of the two may have been committed before a fault. */
+    private void awaitTwoMoreChunks(FrenoProcess job) {
+        for (int chunk = 0; chunk < 2; chunk++) {
+            long rows = queryLong("select count(*) from orders");
+            Eventually.eventually(
+                    "a chunk", NodeFixture.SOON, job::logs, _ -> queryLong("select count(*) from orders") < rows);
+        }
     }
 
     @Test

@@ -34,8 +34,8 @@ final class TwinDatabases implements AutoCloseable {
     private final ServerProduct kind;
     private final DatabaseServer server;
     private final Runnable end;
-    private final Connection job;
-    private final Connection plain;
+    private Connection job;
+    private Connection plain;
 
     private TwinDatabases(ServerProduct kind, DatabaseServer server, Runnable end) throws SQLException {
         this.kind = kind;
@@ -96,6 +96,21 @@ final class TwinDatabases implements AutoCloseable {
                         + database + (kind == ServerProduct.POSTGRESQL ? "" : "?allowPublicKeyRetrieval=true"),
                 "job",
                 "");
+    }
+
+    /** Shuts the server down in order, starts it again, and replaces both connections. */
+    void restartServer() throws SQLException {
+        job.close();
+        plain.close();
+        server.sendShutdownSignal(kind == ServerProduct.POSTGRESQL ? "INT" : "TERM");
+        server.awaitExit();
+        server.start();
+        job = connect("job");
+        plain = connect("plain");
+    }
+
+    int port() {
+        return server.port();
     }
 
     ServerProduct kind() {

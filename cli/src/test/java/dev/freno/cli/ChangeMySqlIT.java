@@ -39,13 +39,17 @@ class ChangeMySqlIT {
     }
 
     private FrenoProcess change(String replicas, String statement) {
+        return changeAs("job", replicas, statement);
+    }
+
+    private FrenoProcess changeAs(String user, String flag, String statement) {
         return FrenoProcess.start(
                 List.of("env", "MYSQL_PWD=secret"),
                 directory,
                 "change",
                 "--database",
-                "mysql://job@" + server.address() + "/shop",
-                replicas,
+                "mysql://" + user + "@" + server.address() + "/shop",
+                flag,
                 statement);
     }
 
@@ -95,6 +99,36 @@ class ChangeMySqlIT {
                 assertThat(job.awaitExit()).isEqualTo(1);
                 assertThat(job.err()).contains("GRANT REPLICATION CLIENT ON *.* TO 'job'@'%'. Nothing was changed");
             }
+            jobNeedsThePrivilegeOnlyOnceAReplicaJoins(replica);
+        }
+    }
+
+    /** Regression: a job was refused for lack of REPLICATION CLIENT, although the server had no replica. */
+    private void jobNeedsThePrivilegeOnlyOnceAReplicaJoins(MySqlServer replica) {
+        String[] account = {
+            "set sql_log_bin = 0",
+            "create user lister identified by 'secret'",
+            "grant all on shop.* to lister",
+            "grant process, replication slave on *.* to lister"
+        };
+        replica.execute(account);
+        server.execute(account);
+        server.execute(
+                "create table shop.long_job (id int primary key, n int)",
+                "insert into shop.long_job with recursive ids (id) as"
+                        + " (select 1 union all select id + 1 from ids where id < 900) select id, 0 from ids");
+        try (FrenoProcess job = changeAs("lister", "--max-lag=1s", "UPDATE long_job SET n = 1 WHERE true")) {
+            assertThat(job.awaitExit()).as(job.err()).isZero();
+            assertThat(job.out()).contains("No replicas", "Done: ");
+        }
+        try (FrenoProcess job = changeAs("lister", "--max-rate=1", "UPDATE long_job SET n = 2 WHERE true")) {
+            Eventually.eventually("the job has started", () -> job.out().contains("No replicas"));
+            replica.execute(
+                    "change replication source to source_host = '127.0.0.1', source_port = " + server.port()
+                            + ", source_user = 'lister', source_password = 'secret', get_source_public_key = 1",
+                    "start replica io_thread");
+            assertThat(job.awaitExit()).isEqualTo(1);
+            assertThat(job.err()).contains("has joined", "GRANT REPLICATION CLIENT ON *.* TO 'lister'@'%'");
         }
     }
 }

@@ -13,6 +13,7 @@ import dev.freno.server.EmbeddedNode;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
 import dev.freno.server.sources.ReplicationFindings;
+import dev.freno.server.stores.probe.AuroraReaders;
 import dev.freno.server.stores.report.StoreReport;
 import dev.freno.server.stores.topology.ServerStatus;
 import java.io.IOException;
@@ -48,6 +49,9 @@ final class WatchedDatabase implements AutoCloseable {
     private final StoreConfig config;
     private final EmbeddedNode node;
 
+    /** The error to report if the job's server has a replica, because its lag cannot be measured; null if it can. */
+    private final @Nullable String missingPrivilege;
+
     /** Completes with an error message when a server refuses the node's account. */
     private final CompletableFuture<String> refusedLogin = new CompletableFuture<>();
 
@@ -56,12 +60,20 @@ final class WatchedDatabase implements AutoCloseable {
 
     private final Set<InstanceKey> announcedReplicas = new HashSet<>();
 
-    private WatchedDatabase(Database database, ChangeSettings.ThrottleOptions options, Consumer<String> print) {
+    private WatchedDatabase(
+            Database database, Connection session, ChangeSettings.ThrottleOptions options, Consumer<String> print)
+            throws SQLException {
         this.database = database;
         this.options = options;
         this.print = print;
         this.seededStore = new SeededStore(database, List.of(database.url().server()), options);
-        this.config = seededStore.storeConfigForJob(options.maxBusy());
+        boolean canReadPosition =
+                !isMySql() || options.ignoresReplicas() || Database.canReadReplicationPosition(session);
+        this.missingPrivilege =
+                canReadPosition ? null : describeMissingPrivilege(database.url().server(), session);
+        // The lag of Aurora's readers does not depend on any position.
+        this.config = seededStore.storeConfigForJob(
+                options.maxBusy(), canReadPosition || AuroraReaders.Engine.MYSQL.isAurora(session));
         this.node = EmbeddedNode.start(List.of(config), this::onEvent);
     }
 
@@ -75,7 +87,7 @@ final class WatchedDatabase implements AutoCloseable {
     static WatchedDatabase start(
             Database database, Connection session, ChangeSettings.ThrottleOptions options, Consumer<String> print)
             throws SQLException, IOException {
-        WatchedDatabase watched = new WatchedDatabase(database, options, print);
+        WatchedDatabase watched = new WatchedDatabase(database, session, options, print);
         try {
             watched.verifyServers(session);
             return watched;
@@ -168,26 +180,29 @@ final class WatchedDatabase implements AutoCloseable {
      */
     private void requireReplicationStatusPrivilege(Connection session, List<InstanceKey> replicas)
             throws IOException, SQLException {
-        boolean measuresLag = options.findsReplicas() || !replicas.isEmpty();
-        if (!measuresLag || database.url().kind() != DatabaseUrl.DatabaseProduct.MYSQL || Database.isMariaDb(session)) {
+        if (replicas.isEmpty() || !isMySql() || Database.isMariaDb(session)) {
             return;
         }
-        if (!Database.canReadReplicationPosition(session)) {
-            throw missingPositionPrivilege(database.url().server(), session);
+        if (missingPrivilege != null) {
+            throw new IOException(missingPrivilege + ". Nothing was changed");
         }
         for (InstanceKey replica : replicas) {
             if (!database.canReadReplicationPosition(replica)) {
                 try (Connection connection = database.connect(replica)) {
-                    throw missingPositionPrivilege(replica, connection);
+                    throw new IOException(describeMissingPrivilege(replica, connection) + ". Nothing was changed");
                 }
             }
         }
     }
 
-    private IOException missingPositionPrivilege(InstanceKey server, Connection connection) throws SQLException {
-        return new IOException("'" + database.url().user() + "' may not read the binlog position of " + server
+    private boolean isMySql() {
+        return database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
+    }
+
+    private String describeMissingPrivilege(InstanceKey server, Connection connection) throws SQLException {
+        return "'" + database.url().user() + "' may not read the binlog position of " + server
                 + ". Without GTIDs, that needs a privilege: "
-                + database.grantStatement(connection, Privilege.READ_POSITION) + ". Nothing was changed");
+                + database.grantStatement(connection, Privilege.READ_POSITION);
     }
 
     private String describeReplicas(List<String> names) {
@@ -228,15 +243,22 @@ final class WatchedDatabase implements AutoCloseable {
         return node.replicationStatus(config.spec().key(), database.url().server());
     }
 
-    /** Prints the replicas that have joined since the last call, and lets the {@link SwitchoverGuard} review the primary. */
+    /**
+     * Lets the {@link SwitchoverGuard} review the primary, and prints the replicas that have joined since the last call.
+     * Stops the job if their lag cannot be measured.
+     */
     void reviewServers(SwitchoverGuard.Listener listener) {
         ServerStatus status = primaryStatus();
         if (status != null) {
             guard.join().review(status, System.nanoTime(), listener);
         }
         for (InstanceKey replica : probedReplicas()) {
-            if (announcedReplicas.add(replica)) {
-                print.accept("Watching the new " + Replicas.formatNames(List.of(replica.toString())) + ", too");
+            String name = Replicas.formatNames(List.of(replica.toString()));
+            if (missingPrivilege != null) {
+                listener.onGivenUp(
+                        "the " + name + " has joined, and " + missingPrivilege + ". Then run the same command again");
+            } else if (announcedReplicas.add(replica)) {
+                print.accept("Watching the new " + name + ", too");
             }
         }
     }

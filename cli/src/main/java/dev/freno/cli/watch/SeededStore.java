@@ -48,8 +48,10 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
      * standbys, and discovery would only look for the next primary.
      *
      * @param maxBusy the highest number of active sessions on the primary; null for no limit
+     * @param canMeasureLag false if the account lacks a privilege for that on a MySQL primary. The store then only looks
+     *     for replicas, because a lag metric would refuse checks even without any
      */
-    public StoreConfig storeConfigForJob(@Nullable Double maxBusy) {
+    public StoreConfig storeConfigForJob(@Nullable Double maxBusy, boolean canMeasureLag) {
         boolean runsDiscovery = isMySql() && options.findsReplicas();
         List<InstanceKey> named = options.ignoresReplicas()
                 ? List.of()
@@ -63,8 +65,9 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
                         .toList();
         StoreDefinition store = new StoreDefinition(database, JOB_STORE, hosts, options);
         if (runsDiscovery) {
-            store.withFixedPrimary().withHostsAsSeeds().withoutGaleraNodes().withMetric("lag");
-        } else if (isMySql() && named.isEmpty()) {
+            store.withHostsAsSeeds().withoutGaleraNodes();
+        }
+        if (isMySql() && (runsDiscovery ? !canMeasureLag : named.isEmpty())) {
             // A store needs a metric. This one needs no privilege, and is only recorded.
             store.withFixedPrimary()
                     .withMetric("load", "MetricQuery", "threads-running")

@@ -304,6 +304,28 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
         }
     }
 
+    /** A full server is no reason to hold jobs, but a new cluster behind the seed would reject the account. */
+    @Test
+    void seedThatRefusesNewLoginsHoldsJobsUnlessItIsAtItsConnectionLimit() {
+        String refusedLogins = "select variable_value from information_schema.global_status"
+                + " where variable_name = 'ACCESS_DENIED_ERRORS'";
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            first.execute("set sql_log_bin = 0", "alter user watcher with max_user_connections -1");
+            long before = first.queryLong(refusedLogins);
+            eventually("three refused logins", () -> first.queryLong(refusedLogins) >= before + 3);
+            expectWatched(node, second, first);
+
+            first.execute("set sql_log_bin = 0", "alter user watcher identified by 'new' with max_user_connections 0");
+            node.awaitRefusal(first.address() + " refuses new connections", "the new password");
+            first.execute("set sql_log_bin = 0", "alter user watcher identified by 'secret'");
+            node.awaitAllowed();
+        } finally {
+            first.execute(
+                    "set sql_log_bin = 0", "alter user watcher identified by 'secret' with max_user_connections 0");
+        }
+    }
+
     @Test
     void throttlesSurviveARestart() {
         try (SeededNode node = startNode()) {

@@ -1,6 +1,8 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.ReconnectPolicy;
@@ -25,15 +27,25 @@ public interface DiscoveryLogin {
 
         private final ProbeFailureKind kind;
         private final ReconnectPolicy retry;
+        private final boolean isAtConnectionLimit;
 
         public LoginException(ProbeFailureKind kind, String detail, ReconnectPolicy retry) {
-            super(detail, null, false, false);
+            this(kind, ReadingExplanation.of(detail), retry);
+        }
+
+        public LoginException(ProbeFailureKind kind, ReadingExplanation why, ReconnectPolicy retry) {
+            super(why.text(), null, false, false);
+            this.isAtConnectionLimit = why.cause() == KnownProblem.NO_CONNECTION_LEFT;
             this.kind = kind;
             this.retry = retry;
         }
 
         ProbeFailureKind kind() {
             return kind;
+        }
+
+        boolean isAtConnectionLimit() {
+            return isAtConnectionLimit;
         }
 
         ReconnectPolicy retryPolicy() {

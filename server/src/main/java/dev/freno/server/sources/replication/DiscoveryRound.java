@@ -106,16 +106,14 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
      */
     @Nullable
     Problem findRefusingSeed(InstanceKey seed, ServerPoller.@Nullable PollFailure failure) {
-        return failure == null
-                        || !failure.hasEverAnswered()
-                        || !failure.kind().isLoginRefused()
-                        || now.nanos() - failure.sinceNanos() < MAX_LISTING_OUTAGE.toNanos()
+        return failure == null || now.nanos() - failure.sinceNanos() < MAX_LISTING_OUTAGE.toNanos()
                 ? null
                 : new Problem(
                         seed,
                         failure.kind(),
                         seed + " refuses new connections (" + failure.detail() + "), so freno cannot tell whether"
-                                + " that address still leads to the same cluster. Let the account log in again",
+                                + " that address still leads to the same cluster. Let the account log in there,"
+                                + " or give freno the new password",
                         "",
                         true);
     }

@@ -131,7 +131,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
             result = new PostgresSearch(round, postgres, Objects.requireNonNull(standbys.get())).run(hasOtherSeeds);
         }
         for (InstanceKey seed : settings.seeds()) {
-            result = result.withProblem(isOfJob() ? null : round.findRefusingSeed(seed, poller.failureOf(seed)));
+            result = result.withProblem(isOfJob() ? null : round.findRefusingSeed(seed, poller.rejectionOf(seed)));
         }
         recordServersAt(result.hosts(), servers, poller);
         // Until a new seed has answered, it is open whether it belongs to the known cluster.

@@ -97,7 +97,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
                 .flatMap(report -> report.sources().stream());
         Stream.concat(seeds.stream(), sources)
                 .flatMap(address -> Stream.ofNullable(sessions.get(address)))
-                .filter(session -> nowNanos - session.connectedNanos >= MAX_CONNECTION_AGE.toNanos())
+                .filter(session -> nowNanos - session.loginNanos >= MAX_CONNECTION_AGE.toNanos())
                 .forEach(session -> session.isRenewalDue = true);
     }
 
@@ -151,6 +151,16 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         return session == null ? null : session.failure;
     }
 
+    /**
+     * Returns since when an address that has answered before rejects freno's account, even if an older connection still
+     * gives reports; otherwise null. A connection limit does not count, because busy servers reach theirs.
+     */
+    @Nullable
+    PollFailure rejectionOf(InstanceKey address) {
+        Session session = polledInRound.get(address);
+        return session == null ? null : session.rejection;
+    }
+
     @Override
     public void close() {
         sessions.values().forEach(Session::disconnect);
@@ -164,9 +174,10 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         private @Nullable SqlConnection connection;
         private @Nullable R report;
         private @Nullable PollFailure failure;
+        private @Nullable PollFailure rejection;
         private boolean hasEverAnswered;
         private boolean isRenewalDue;
-        private long connectedNanos;
+        private long loginNanos;
         private long attemptStartNanos;
         private long attemptEndNanos;
 
@@ -188,27 +199,57 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
             }
             // A kept connection may have broken in a restart of the server, so a second attempt follows at once.
             boolean hadConnection = connection != null;
-            if (mayLogIn && isRenewalDue) {
-                disconnect();
-            }
-            if ((hadConnection || mayLogIn) && !readReport() && hadConnection) {
+            boolean isReachable = !(hadConnection && mayLogIn && isRenewalDue) || renewConnection();
+            if (isReachable && (hadConnection || mayLogIn) && !readReport() && hadConnection) {
                 readReport();
             }
             attemptEndNanos = moments.now().nanos();
         }
 
+        /**
+         * Replaces the connection, and returns false if the address is unreachable. The old connection stays if the server
+         * refuses a new one, so that discovery goes on while the server is at {@code max_connections}.
+         */
+        private boolean renewConnection() {
+            try {
+                var _ = logIn();
+            } catch (DiscoveryLogin.LoginException failed) {
+                if (!failed.kind().isLoginRefused()) {
+                    recordFailure(failed.kind(), failed);
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        private SqlConnection logIn() throws DiscoveryLogin.LoginException {
+            loginNanos = moments.now().nanos();
+            isRenewalDue = false;
+            nextLogin.postpone(loginNanos);
+            try {
+                SqlConnection opened = login.openConnection(address, TIMEOUT, moments);
+                disconnect();
+                connection = opened;
+                rejection = null;
+                abortedLogins.recordSuccess();
+                return opened;
+            } catch (DiscoveryLogin.LoginException refused) {
+                if (!refused.kind().isLoginRefused() || refused.retryPolicy() == ReconnectPolicy.RARELY) {
+                    // Pause only after a refused login. A server that was down must be found as soon as it is back,
+                    // and an aborted login has its own, longer pauses.
+                    nextLogin.reset();
+                }
+                abortedLogins.recordFailure(refused.retryPolicy(), attemptStartNanos);
+                boolean isRejected =
+                        hasEverAnswered && refused.kind().isLoginRefused() && !refused.isAtConnectionLimit();
+                rejection = isRejected ? toFailure(refused.kind(), refused, rejection) : null;
+                throw refused;
+            }
+        }
+
         private boolean readReport() {
             try {
-                SqlConnection open = connection;
-                if (open == null) {
-                    nextLogin.postpone(moments.now().nanos());
-                    open = login.openConnection(address, TIMEOUT, moments);
-                    connection = open;
-                    connectedNanos = moments.now().nanos();
-                    isRenewalDue = false;
-                    abortedLogins.recordSuccess();
-                }
-                R latest = reader.read(open);
+                R latest = reader.read(connection == null ? logIn() : connection);
                 report = latest;
                 failure = null;
                 hasEverAnswered = true;
@@ -217,12 +258,6 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
                 }
                 return true;
             } catch (DiscoveryLogin.LoginException refused) {
-                if (!refused.kind().isLoginRefused() || refused.retryPolicy() == ReconnectPolicy.RARELY) {
-                    // Pause only after a refused login. A server that was down must be found as soon as it is back,
-                    // and an aborted login has its own, longer pauses.
-                    nextLogin.reset();
-                }
-                abortedLogins.recordFailure(refused.retryPolicy(), attemptStartNanos);
                 recordFailure(refused.kind(), refused);
             } catch (SQLException | IllegalArgumentException failed) {
                 recordFailure(ProbeFailureKind.QUERY, failed);
@@ -233,11 +268,15 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         private void recordFailure(ProbeFailureKind kind, Exception cause) {
             disconnect();
             report = null;
-            failure = new PollFailure(
+            failure = toFailure(kind, cause, failure);
+        }
+
+        private PollFailure toFailure(ProbeFailureKind kind, Exception cause, @Nullable PollFailure earlier) {
+            return new PollFailure(
                     kind,
                     TextSanitizer.sanitizeLine(Objects.requireNonNullElse(cause.getMessage(), kind.description())
                             .replaceFirst("^\\(conn=-?\\d+\\) ", "")),
-                    failure == null ? moments.now().nanos() : failure.sinceNanos(),
+                    earlier == null ? moments.now().nanos() : earlier.sinceNanos(),
                     hasEverAnswered);
         }
 

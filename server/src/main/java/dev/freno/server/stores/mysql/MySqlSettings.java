@@ -144,7 +144,7 @@ public record MySqlSettings(
         } catch (SQLException refused) {
             failure = MySqlFailure.of(refused);
         }
-        throw new LoginException(failure.kind(), failure.detail(), failure.retry());
+        throw new LoginException(failure.kind(), failure.why(), failure.retry());
     }
 
     private MySqlConnector newLogin(Duration deadline, TimeSource moments) {

@@ -94,7 +94,7 @@ record PostgresSettings(
         try {
             return new PostgresLogin(this, timeout, moments).connect(server);
         } catch (ServerException failed) {
-            throw new LoginException(failed.kind(), failed.detail(), failed.retryPolicy());
+            throw new LoginException(failed.kind(), failed.reason(), failed.retryPolicy());
         }
     }
 

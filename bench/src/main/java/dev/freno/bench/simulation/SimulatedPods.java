@@ -9,6 +9,7 @@ import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.sources.HostDiscoverySource;
 import dev.freno.server.sources.replication.KnownClusterFile;
 import dev.freno.server.sources.replication.ReplicationDiscovery;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -94,7 +95,7 @@ final class SimulatedPods implements SimulatedInventory {
 
     @Override
     public HostDiscoverySettings settings() {
-        return new HostDiscoverySettings.Replication(List.of(SEED), List.of(), true, null);
+        return new HostDiscoverySettings.Replication(List.of(SEED), List.of(), Duration.ZERO, true, null);
     }
 
     @Override

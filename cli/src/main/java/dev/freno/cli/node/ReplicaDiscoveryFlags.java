@@ -25,6 +25,8 @@ final class ReplicaDiscoveryFlags {
     /** The lowest lag threshold on MySQL, below which freno cannot measure the lag from replication positions. */
     private static final Duration LEAST_MYSQL_LAG = Duration.ofMillis(20);
 
+    private static final Duration LONGEST_FORGET_AFTER = Duration.ofDays(30);
+
     @Mixin
     private DatabaseFlags address = new DatabaseFlags();
 
@@ -46,7 +48,14 @@ final class ReplicaDiscoveryFlags {
             description = "With --database: do not wait for the replica or replication slot of this name.")
     private List<String> ignored = List.of();
 
-    private record Options(Duration maxLag, List<InstanceKey> replicas, List<String> ignored)
+    @Option(
+            names = "--forget-after",
+            paramLabel = "TIME",
+            description = "With --database: stop waiting for a server that has been unreachable, and not listed by its"
+                    + " source, for this long (default: never).")
+    private @Nullable Duration forgetAfter;
+
+    private record Options(Duration maxLag, List<InstanceKey> replicas, List<String> ignored, Duration forgetAfter)
             implements ReplicaWatchOptions {
         @Override
         public boolean ignoresReplicas() {
@@ -64,7 +73,8 @@ final class ReplicaDiscoveryFlags {
         if (!address.isDatabaseSpecified()) {
             rejectFlags(
                     line,
-                    Stream.concat(Stream.of("--max-lag", "--replica", "--ignore"), Stream.of(dependent)),
+                    Stream.concat(
+                            Stream.of("--max-lag", "--replica", "--ignore", "--forget-after"), Stream.of(dependent)),
                     "only with --database; otherwise the configuration decides that");
         }
         return address.isDatabaseSpecified();
@@ -77,6 +87,21 @@ final class ReplicaDiscoveryFlags {
         if (!typed.isEmpty()) {
             throw new ParameterException(line, String.join(", ", typed) + ": " + reason);
         }
+    }
+
+    /** Returns the value of {@code --forget-after}; zero if the flag is missing. */
+    private Duration validateForgetAfter() {
+        if (forgetAfter == null) {
+            return Duration.ZERO;
+        }
+        if (!replicas.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--forget-after: not with --replica, because freno never forgets a named replica");
+        }
+        if (forgetAfter.toSeconds() < 1 || forgetAfter.compareTo(LONGEST_FORGET_AFTER) > 0) {
+            throw new IllegalArgumentException("--forget-after must be between 1s and 30 days, such as 10m");
+        }
+        return Duration.ofSeconds(forgetAfter.toSeconds());
     }
 
     /**
@@ -95,6 +120,7 @@ final class ReplicaDiscoveryFlags {
                     || (kind == DatabaseUrl.DatabaseProduct.MYSQL && maxLag.compareTo(LEAST_MYSQL_LAG) < 0)) {
                 throw new IllegalArgumentException("--max-lag is too low to be measured: use 100ms or more");
             }
+            Duration validForgetAfter = validateForgetAfter();
             List<InstanceKey> named = replicas.stream()
                     .map(host -> ReplicaFlag.parseServer(host, kind))
                     .toList();
@@ -105,7 +131,7 @@ final class ReplicaDiscoveryFlags {
             // The login by a Unix socket has found out the server's port.
             List<InstanceKey> seeds =
                     url.servers().size() > 1 ? url.servers() : database.url().servers();
-            SeededStore store = new SeededStore(database, seeds, new Options(maxLag, named, ignored));
+            SeededStore store = new SeededStore(database, seeds, new Options(maxLag, named, ignored, validForgetAfter));
             // Build the store's configuration now, to fail early if the database's name is not a valid store name.
             var _ = store.storeConfig();
             return store;

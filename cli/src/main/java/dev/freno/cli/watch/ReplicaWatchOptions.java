@@ -18,6 +18,11 @@ public interface ReplicaWatchOptions {
     /** The names of the replicas and replication slots for which jobs do not wait, such as {@code slot.cdc}. */
     List<String> ignored();
 
+    /** After how long freno forgets a server that is gone; zero for never. */
+    default Duration forgetAfter() {
+        return Duration.ZERO;
+    }
+
     /** Whether freno finds the replicas itself, because no flag chooses them. */
     default boolean findsReplicas() {
         return replicas().isEmpty() && !ignoresReplicas();

@@ -89,7 +89,8 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
 
     private StoreConfig withDiscovery(StoreDefinition store) {
         return store.toStore()
-                .withHostDiscovery(new HostDiscoverySettings.Replication(seeds, options.replicas(), true, null));
+                .withHostDiscovery(new HostDiscoverySettings.Replication(
+                        seeds, options.replicas(), options.forgetAfter(), true, null));
     }
 
     /**

@@ -135,6 +135,9 @@ final class StoreDefinition {
                     "Replicas",
                     options.replicas().stream().map(InstanceKey::toString).toList());
         }
+        if (areHostsSeeds && !options.forgetAfter().isZero()) {
+            discovery.put("ForgetAfterSeconds", options.forgetAfter().toSeconds());
+        }
         keys.put(areHostsSeeds ? "ReplicationSettings" : "StaticHostsSettings", discovery);
         Map<String, Object> section = new LinkedHashMap<>(login);
         section.put("Clusters", Map.of(name, keys));

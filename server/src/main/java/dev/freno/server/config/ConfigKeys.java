@@ -177,6 +177,7 @@ public final class ConfigKeys {
                 DnsSettings.Type | `A`, `AAAA`, `SRV` | "" | | type of the DNS records that list the hosts; empty for both A and AAAA
                 ReplicationSettings.Seeds | list of strings | | | required: one or more servers of the cluster, from which freno [finds the others](hosts.md#replication)
                 ReplicationSettings.Replicas | list of strings | [] | | the replicas to watch; empty to let freno find them
+                ReplicationSettings.ForgetAfterSeconds | integer, 0–2592000 | 0 | | after how long freno [forgets a server that is gone](hosts.md#retire-a-server); 0 for never
                 StaticHostsSettings.Hosts | list of strings | [] | | a fixed list of hosts, each as `name`, `name:port`, `[::1]` or `[::1]:port`
                 """));
 

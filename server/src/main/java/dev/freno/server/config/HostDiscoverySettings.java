@@ -118,8 +118,10 @@ public sealed interface HostDiscoverySettings {
     record Replication(
             List<InstanceKey> seeds,
             List<InstanceKey> replicas,
+            Duration forgetAfter,
             boolean isFromFlags,
-            @Nullable Store store) implements HostDiscoverySettings {
+            @Nullable Store store)
+            implements HostDiscoverySettings {
         /**
          * The settings of the store that this discovery uses, too. A reload that changes them restarts the discovery.
          *
@@ -140,12 +142,17 @@ public sealed interface HostDiscoverySettings {
             if (!settings.hasNonEmptyValue("Seeds")) {
                 settings.reportError("Seeds", "required");
             }
-            return new Replication(
-                    readHosts(settings, "Seeds", port), readHosts(settings, "Replicas", port), false, null);
+            List<InstanceKey> seeds = readHosts(settings, "Seeds", port);
+            List<InstanceKey> replicas = readHosts(settings, "Replicas", port);
+            Duration forgetAfter = Duration.ofSeconds(settings.readInt("ForgetAfterSeconds"));
+            if (!forgetAfter.isZero() && !replicas.isEmpty()) {
+                settings.reportWarning("ForgetAfterSeconds", "not used, since Replicas names the servers");
+            }
+            return new Replication(seeds, replicas, forgetAfter, false, null);
         }
 
         Replication forStore(Store owner) {
-            return new Replication(seeds, replicas, isFromFlags, owner);
+            return new Replication(seeds, replicas, forgetAfter, isFromFlags, owner);
         }
 
         @Override

@@ -99,7 +99,8 @@ public sealed interface Event {
                     ReplicationConsumerAbandoned _,
                     HostDiscoveryFailed _ -> EventKind.FAILING;
             case StoreAllowsWrites _, HostRecovered _, HostDiscoveryRecovered _ -> EventKind.OK;
-            case StoreBecameIdle _, StoreBecameActive _, HostHealthCheckChanged _, HostsChanged _ -> EventKind.HOSTS;
+            case StoreBecameIdle _, StoreBecameActive _, HostHealthCheckChanged _, HostsChanged _, ServerForgotten _ ->
+                EventKind.HOSTS;
             case RuleEvent _, LoginRefused _, RequestRefused _ -> EventKind.HAND;
             case ConfigurationEvent _, AccessChanged _ -> EventKind.CONFIG;
             case GroupEvent _ -> EventKind.GROUP;
@@ -317,6 +318,19 @@ public sealed interface Event {
         public String text() {
             return store + " has " + EventText.formatCount(hosts, "host") + EventText.formatList(", joined: ", joined)
                     + EventText.formatList(", left: ", left) + (kept.isEmpty() ? "" : "; " + kept);
+        }
+    }
+
+    /**
+     * Host discovery has forgotten a server because of {@code ForgetAfterSeconds}.
+     *
+     * @param server its address, or its name if freno knows no address
+     */
+    record ServerForgotten(StoreKey store, String server, Duration absentFor) implements HostDiscoveryEvent {
+        @Override
+        public String text() {
+            return store + ": freno has forgotten " + server + ", which was unreachable and not listed by any source"
+                    + " for " + EventText.formatDuration(absentFor);
         }
     }
 

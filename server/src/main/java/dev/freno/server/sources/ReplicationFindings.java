@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     cannot be read or names an ignored source; otherwise null
  * @param forgotten the servers that an operator has retired. One that a replication channel still names counts as
  *     skipped
+ * @param expired the names of the servers that this round has forgotten because of {@code ForgetAfterSeconds}
  * @param serversByHost the server that has last answered discovery at each host. A probe that is connected to another
  *     server must not be trusted
  * @param standbys the names of the PostgreSQL standbys, which the store's probes update and discovery saves
@@ -33,6 +34,7 @@ public record ReplicationFindings(
         List<Problem> problems,
         @Nullable InstanceKey assumedPrimary,
         Set<InstanceKey> forgotten,
+        List<String> expired,
         Map<InstanceKey, ServerIdentity> serversByHost,
         AtomicReference<KnownStandbys> standbys) {
     /** The name with which a store's {@code IgnoreHosts} accepts that the other nodes of a Galera cluster are unwatched. */
@@ -42,6 +44,7 @@ public record ReplicationFindings(
         replicas = List.copyOf(replicas);
         problems = List.copyOf(problems);
         forgotten = Set.copyOf(forgotten);
+        expired = List.copyOf(expired);
         serversByHost = Map.copyOf(serversByHost);
     }
 

@@ -280,6 +280,11 @@ public final class StoreHostInventory {
         confirmedNanos = startedNanos - answer.age().toNanos();
         warning = answer.warning();
         findings = answer.findings();
+        for (String server : findings == null ? List.<String>of() : findings.expired()) {
+            context.events()
+                    .publish(new Event.ServerForgotten(
+                            store, server, source.controls().forgetAfter()));
+        }
         failure = null;
         reportedFailure = null;
         updateState();

@@ -51,6 +51,23 @@ class DiscoveryPostgresIT {
         }
     }
 
+    @Test
+    void missingStandbyIsForgottenAfterTheConfiguredTime() {
+        try (PostgresCluster cluster = startCluster(2);
+                SeededNode node = SeededNode.startAlone(
+                        directory,
+                        SeededNode.forgettingAfterTwoSeconds(
+                                SeededNode.postgresStores(cluster.primary().address())))) {
+            node.awaitAllowed();
+            cluster.standby(0).stop();
+            node.awaitEvent("has forgotten standby.standby0");
+            node.awaitAllowed();
+            assertThat(node.send("GET", "/events")).doesNotContain("has forgotten standby.standby1");
+            node.restart();
+            node.awaitAllowed();
+        }
+    }
+
     /** Anonymous clients may not read the known servers here, so the nodes have to use the group's secret. */
     @Test
     void returningNodeLearnsOfAStandbyThatConnectedAndStoppedWhileTheNodeWasDown() throws IOException {

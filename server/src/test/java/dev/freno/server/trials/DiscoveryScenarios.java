@@ -116,6 +116,27 @@ abstract class DiscoveryScenarios {
     }
 
     @Test
+    void serversThatAreGoneAreForgottenAfterTheConfiguredTimeAndCountAgainIfTheyAnswer() {
+        String stores = SeededNode.forgettingAfterTwoSeconds(SeededNode.mySqlStores(first.address(), ""));
+        try (SeededNode node = SeededNode.startAlone(directory, stores)) {
+            node.awaitAllowed();
+            detach(third, first);
+            set.shutDown(third);
+            node.awaitEvent("has forgotten " + third.address());
+            node.awaitAllowed();
+
+            set.shutDown(first);
+            promote(second);
+            node.awaitEvent("has forgotten " + first.address());
+            node.restart();
+            node.awaitAllowed();
+
+            third.start();
+            node.awaitRefusal(third.address());
+        }
+    }
+
+    @Test
     void replacedReplicaRefusesChecksUntilForgetHostAndItsSuccessorIsProbed() {
         detach(third, first);
         try (SeededNode node = startNode()) {
@@ -123,7 +144,7 @@ abstract class DiscoveryScenarios {
             set.shutDown(second);
             set.replicate(third, first);
             node.awaitHost(third.address());
-            node.awaitRefusal(second.address(), "freno forget-host");
+            node.awaitRefusal(second.address(), "freno forget-host", "ReplicationSettings.ForgetAfterSeconds");
             node.run("forget-host", second.address());
             expectWatched(node, third, first);
         }

@@ -60,6 +60,11 @@ final class SeededNode implements AutoCloseable {
                 """.formatted(keys, seed);
     }
 
+    /** Returns the stores with {@code ForgetAfterSeconds} in their discovery. */
+    static String forgettingAfterTwoSeconds(String stores) {
+        return stores.replace("\"Seeds\"", "\"ForgetAfterSeconds\": 2, \"Seeds\"");
+    }
+
     static SeededNode startAlone(Path directory, String stores) {
         return new SeededNode(
                 ConfigLoader.standaloneConfig("127.0.0.1", FreePorts.allocate(), directory, Features.PLUGINS)
@@ -134,6 +139,10 @@ final class SeededNode implements AutoCloseable {
                         "a refusal with " + String.join(" and ", texts),
                         text -> text.equals("allowed") || Stream.of(texts).allMatch(text::contains)))
                 .isNotEqualTo("allowed");
+    }
+
+    void awaitEvent(String text) {
+        eventually("the event " + text, () -> send("GET", "/events").contains(text));
     }
 
     /** Waits until the node's report names a host. */

@@ -66,9 +66,14 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                 && host != null
                 && controls.canForgetHost(host)
                 && problem != KnownProblem.UNWATCHABLE_REPLICA;
-        return new RefusalCauseAndRemedy(
-                cause,
-                advisesForgetting ? adapted + " If a server is gone for good, run `freno forget-host`." : adapted);
+        if (advisesForgetting) {
+            adapted += " If a server is gone for good, run `freno forget-host`.";
+        }
+        if ((advisesForgetting && failure != ProbeFailureKind.NOT_A_REPLICA)
+                || (problem == KnownProblem.STANDBY_MISSING && controls.remembersServers())) {
+            adapted += " " + controls.adviseOnForgetAfter();
+        }
+        return new RefusalCauseAndRemedy(cause, adapted);
     }
 
     public static RefusalCauseAndRemedy of(KnownProblem cause) {

@@ -4,6 +4,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.sources.HostControls;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +45,12 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
         return store().ignoresHost(host);
     }
 
+    /** Returns whether an operator has ignored a known server, by its address or its id. A seed cannot be ignored. */
+    boolean isIgnored(KnownServer server) {
+        return !seeds().contains(server.address())
+                && (isIgnored(server.address()) || isServerIdIgnored(server.identity().serverId()));
+    }
+
     boolean isSkipped(InstanceKey host) {
         return rules.isHostSkipped(host, store().key().name(), now.epochMillis());
     }
@@ -74,6 +81,13 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
     /** Returns how to leave something out for good, with a flag or in the configuration, as part of a sentence. */
     String adviseIgnoring(String name) {
         return settings.isFromFlags() ? "add --ignore " + name : "add \"=" + name + "\" to IgnoreHosts";
+    }
+
+    /** Returns a sentence, without its full stop, on how a server that is gone leaves the store without a command. */
+    String adviseOnForgetAfter() {
+        return new HostControls(true, settings.isFromFlags(), settings.forgetAfter())
+                .adviseOnForgetAfter()
+                .replaceAll("`|\\.$", "");
     }
 
     String adviseIgnoringServerId(String serverId) {

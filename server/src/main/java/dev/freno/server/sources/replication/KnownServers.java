@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * the same server, the other address is used: a seed is often a proxy or a floating address, which leads to a different
  * server after a switchover.
  *
- * <p>An address belongs to the server that has last answered there. A server leaves only by {@code forget-host}, or by being rebuilt at its address. One that seems to have
- * moved, or to belong to a former cluster, is only superseded: its address is still polled. Not thread-safe.
+ * <p>An address belongs to the server that has last answered there. A server leaves only by {@code forget-host}, or by
+ * being rebuilt at its address. One that seems to have moved, to belong to a former cluster, or to be gone after
+ * {@code ForgetAfterSeconds}, is only superseded: its address is still polled. Not thread-safe.
  */
 final class KnownServers {
     /** The most retired addresses that are remembered. Beyond this number, the store starts with an empty list. */
@@ -146,6 +147,13 @@ final class KnownServers {
                 addresses.forEach(address -> forgotten.put(address, server.identity()));
             }
         }
+    }
+
+    /** Drops a server that has been absent for long. Unlike after {@link #forget}, it counts again if it answers. */
+    void forgetUntilItAnswers(KnownServer server) {
+        supersede(server);
+        // A seed that is not retired would join the store again as a server that was never reached.
+        seeds.stream().filter(server::hasAddress).forEach(seed -> forgotten.put(seed, ServerIdentity.UNKNOWN));
     }
 
     private boolean isRunning(KnownServer server) {

@@ -40,8 +40,8 @@ record MySqlReplicaFinder(
             // A reported address is tried even if the id is known, because two MariaDB replicas with one server_id
             // take turns in the list.
             if (!row.host().isEmpty() || !isAnsweringAtOwnAddress(row)) {
-                candidates.addAll(possibleAddresses(row));
-                possibleAddresses(row)
+                candidates.addAll(report.possibleAddressesOf(row));
+                report.possibleAddressesOf(row)
                         .forEach(address -> round.servers().releaseAliasIfReassigned(address, row::isServer));
             }
         }
@@ -64,7 +64,7 @@ record MySqlReplicaFinder(
         List<ListedReplica> unknown = findUnknownRows();
         boolean arePrograms = areUnknownRowsPrograms();
         unknown.stream()
-                .flatMap(row -> possibleAddresses(row).stream()
+                .flatMap(row -> report.possibleAddressesOf(row).stream()
                         .filter(address -> refusesLogin(address) || (!arePrograms && staysUnreachable(row, address))))
                 .filter(untried::contains)
                 .toList()
@@ -119,14 +119,6 @@ record MySqlReplicaFinder(
     private boolean refusesLogin(InstanceKey address) {
         ServerPoller.PollFailure failure = poller.failureOf(address);
         return failure != null && failure.kind().isLoginRefused();
-    }
-
-    /** Returns a replica's {@code report_host}, or else every host that reads the binary log, with the replica's port. */
-    private List<InstanceKey> possibleAddresses(ListedReplica row) {
-        return (row.host().isEmpty() ? report.dumpThreads().stream().map(DumpThread::host) : Stream.of(row.host()))
-                .flatMap(host -> Stream.ofNullable(MySqlReportReader.toAddress(host, row.port())))
-                .distinct()
-                .toList();
     }
 
     private boolean isReplicaOfSource(MySqlReport candidate) {
@@ -238,7 +230,8 @@ record MySqlReplicaFinder(
     private boolean isForgotten(ListedReplica row) {
         return round.servers().forgotten().entrySet().stream()
                 .anyMatch(server -> row.isServer(server.getValue())
-                        && (!row.uuid().isEmpty() || possibleAddresses(row).contains(server.getKey())));
+                        && (!row.uuid().isEmpty()
+                                || report.possibleAddressesOf(row).contains(server.getKey())));
     }
 
     private boolean isLeftOut(DumpThread thread) {
@@ -285,7 +278,7 @@ record MySqlReplicaFinder(
      */
     private boolean isAccountedFor(ListedReplica row, List<ListedReplica> unknown) {
         if (!row.host().isEmpty()) {
-            return possibleAddresses(row).stream().anyMatch(this::needsNoLogin);
+            return report.possibleAddressesOf(row).stream().anyMatch(this::needsNoLogin);
         }
         long rows = unknown.stream()
                 .filter(other -> other.host().isEmpty() && other.port() == row.port())
@@ -307,7 +300,7 @@ record MySqlReplicaFinder(
     private Problem describeUnknownRow(ListedReplica row) {
         String replica = "the replica with server_id " + row.serverId() + " of " + source;
         String ifProgram = "If it is a program that reads the binary log, such as gh-ost or a CDC connector, ";
-        List<InstanceKey> unreachable = possibleAddresses(row).stream()
+        List<InstanceKey> unreachable = report.possibleAddressesOf(row).stream()
                 .filter(address -> !round.servers().hasAddress(address) && poller.failureOf(address) != null)
                 .toList();
         ServerPoller.PollFailure failure = unreachable.size() == 1 ? poller.failureOf(unreachable.getFirst()) : null;

@@ -4,6 +4,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,14 @@ record MySqlReport(
 
     List<ListedReplica> listedReplicas() {
         return replicas == null ? List.of() : replicas;
+    }
+
+    /** Returns a replica's {@code report_host}, or else every host that reads the binary log, with the replica's port. */
+    List<InstanceKey> possibleAddressesOf(ListedReplica row) {
+        return (row.host().isEmpty() ? dumpThreads.stream().map(DumpThread::host) : Stream.of(row.host()))
+                .flatMap(host -> Stream.ofNullable(MySqlReportReader.toAddress(host, row.port())))
+                .distinct()
+                .toList();
     }
 
     boolean isReplica() {

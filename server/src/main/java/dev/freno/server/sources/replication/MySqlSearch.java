@@ -32,7 +32,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
                     findAssumedPrimary());
         }
         KnownServers servers = round.servers();
-        servers.setAsideIf(this::isIgnored);
+        servers.setAsideIf(round::isIgnored);
         servers.addresses().forEach(this::recordAnswerAtKnownAddress);
         servers.findReturnedServers(round::isIgnored).forEach(this::recordIfAnswering);
         round.seeds().forEach(this::addSeed);
@@ -99,12 +99,6 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
             }
         }
         return null;
-    }
-
-    private boolean isIgnored(KnownServer server) {
-        return !round.seeds().contains(server.address())
-                && (round.isIgnored(server.address())
-                        || round.isServerIdIgnored(server.identity().serverId()));
     }
 
     private void recordAnswerAtKnownAddress(InstanceKey address) {

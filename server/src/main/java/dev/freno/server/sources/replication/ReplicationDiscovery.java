@@ -62,6 +62,8 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
     /** The server that has last answered at each host. */
     private final Map<InstanceKey, ServerIdentity> serversByHost = new HashMap<>();
 
+    private final AbsenceTimer absences;
+
     private Set<InstanceKey> lastHosts = Set.of();
     private boolean isClosed;
 
@@ -78,6 +80,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         this.rules = rules;
         this.moments = moments;
         this.createdMillis = moments.now().epochMillis();
+        this.absences = new AbsenceTimer(settings.forgetAfter());
         this.mySql = new ServerPoller<>(login, MySqlReportReader::read, moments);
         this.postgres = new ServerPoller<>(login, PostgresReport::read, moments);
     }
@@ -102,7 +105,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                     "",
                     false);
             return toDiscoveredHosts(
-                    new DiscoveryRound.Result(settings.seeds(), List.of(), List.of(problem), null), Set.of(), null);
+                    new DiscoveryRound.Result(settings.seeds(), List.of(), List.of(problem), null), Set.of(), List.of(), null);
         }
     }
 
@@ -118,6 +121,8 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         DiscoveryRound round = new DiscoveryRound(settings, rules.get(), moments.now(), servers);
         Set<String> applied = applyForgetCommands(round, before.appliedCommands());
         boolean hasOtherSeeds = !before.seeds().equals(settings.seeds());
+        boolean forgetsServers = !settings.forgetAfter().isZero() && settings.replicas().isEmpty();
+        List<String> expired;
         DiscoveryRound.Result result;
         if (isMySql) {
             poller.poll(Stream.concat(
@@ -126,9 +131,13 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                                     .filter(server -> settings.replicas().isEmpty() && !round.isIgnored(server)))
                     .toList());
             servers.startAfreshIfClusterIsNew(hasOtherSeeds);
+            expired = forgetsServers ? new AbsentMySqlServers(round, mySql).forgetExpired(absences) : List.of();
             result = new MySqlSearch(round, mySql, !login.isPrimaryConfigured()).run();
         } else {
             result = new PostgresSearch(round, postgres, Objects.requireNonNull(standbys.get())).run(hasOtherSeeds);
+            expired = forgetsServers
+                    ? new AbsentStandbys(round, postgres, standbys).forgetExpired(absences, result.hosts())
+                    : List.of();
         }
         for (InstanceKey seed : settings.seeds()) {
             result = result.withProblem(isOfJob() ? null : round.findRefusingSeed(seed, poller.rejectionOf(seed)));
@@ -145,7 +154,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 Objects.requireNonNull(standbys.get()));
         cluster = latest;
         published = latest;
-        return toDiscoveredHosts(result, latest.forgotten().keySet(), file.write(latest));
+        return toDiscoveredHosts(result, latest.forgotten().keySet(), expired, file.write(latest));
     }
 
     /** The connection of {@code freno change} stays with one server, so its store must not follow a seed that moves. */
@@ -232,7 +241,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
     }
 
     private DiscoveredHosts toDiscoveredHosts(
-            DiscoveryRound.Result result, Set<InstanceKey> forgotten, @Nullable String warning) {
+            DiscoveryRound.Result result, Set<InstanceKey> forgotten, List<String> expired, @Nullable String warning) {
         Set<InstanceKey> removed = lastHosts;
         lastHosts = Set.copyOf(result.hosts());
         return new DiscoveredHosts(
@@ -247,6 +256,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                         result.problems(),
                         result.assumedPrimary(),
                         forgotten,
+                        expired,
                         serversByHost,
                         standbys));
     }
@@ -272,7 +282,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
 
     @Override
     public HostControls controls() {
-        return new HostControls(settings.replicas().isEmpty(), settings.isFromFlags());
+        return new HostControls(settings.replicas().isEmpty(), settings.isFromFlags(), settings.forgetAfter());
     }
 
     @Override

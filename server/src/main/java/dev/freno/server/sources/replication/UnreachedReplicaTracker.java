@@ -115,17 +115,21 @@ record UnreachedReplicaTracker(
         }
         List<Problem> problems = new ArrayList<>();
         if (server.unreached().leastCount() > 0 && report.replicas() != null) {
-            problems.add(describe("a replica of " + source + " has disconnected while '"
-                    + report.grants().user() + "' lacked the privilege to list replicas"));
+            problems.add(describe(
+                    "a replica of " + source + " has disconnected while '"
+                            + report.grants().user() + "' lacked the privilege to list replicas",
+                    ""));
         }
         server.unreached().rows().stream()
                 .filter(row -> row.isConfirmed() && !isListed(row) && !isKnownOrIgnored(row))
-                .forEach(row -> problems.add(describe("the server with server_id " + row.serverId()
-                        + " has disconnected, and freno knows no address at which it answers")));
+                .forEach(row -> problems.add(describe(
+                        "the server with server_id " + row.serverId()
+                                + " has disconnected, and freno knows no address at which it answers",
+                        ". " + round.adviseOnForgetAfter())));
         return problems;
     }
 
-    private Problem describe(String cause) {
+    private Problem describe(String cause, String furtherAdvice) {
         return new Problem(
                 source,
                 ProbeFailureKind.NO_DATA,
@@ -133,7 +137,7 @@ record UnreachedReplicaTracker(
                         + ". Let it replicate from the primary. If it is gone for good, has been rebuilt, or was a program that"
                         + " reads the binary log, run 'freno forget-host " + source
                         + "', which forgets only the missing server and keeps "
-                        + source + " in the store",
+                        + source + " in the store" + furtherAdvice,
                 "",
                 false);
     }

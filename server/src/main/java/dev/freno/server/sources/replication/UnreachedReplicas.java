@@ -4,6 +4,7 @@ import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -59,6 +60,11 @@ record UnreachedReplicas(int leastCount, List<Row> rows) {
         return new UnreachedReplicas(
                 leastCount,
                 Stream.concat(rows.stream(), more.stream()).distinct().toList());
+    }
+
+    UnreachedReplicas withoutRows(Predicate<Row> condition) {
+        return new UnreachedReplicas(
+                leastCount, rows.stream().filter(condition.negate()).toList());
     }
 
     UnreachedReplicas withConfirmedReplicasOf(UnreachedReplicas other) {

@@ -11,7 +11,8 @@
  *       confirms that id, because behind a gateway the address can lead to another server.
  *   <li>db1, db2 and db3 are written to the store's file of known servers.
  *   <li>db3 stops replicating, and db2 no longer lists it. db3 stays a host of the store, also after a restart of freno,
- *       because a replica that has disconnected is the one that falls behind. Only {@code freno forget-host} removes it.
+ *       because a replica that has disconnected is the one that falls behind. Only {@code freno forget-host} and
+ *       {@code ForgetAfterSeconds} remove it.
  * </ol>
  *
  * <p>Whatever prevents a complete list, such as a missing privilege, is a

@@ -9,9 +9,12 @@ import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.TestClusterConfig;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,15 +116,26 @@ class ServePairIT {
                 lab.killPrimary();
                 freno.awaitAdvice("127.0.0.1:" + floating.port(), "");
                 lab.promote(0);
+                List<JsonObject> explanations = new ArrayList<>(List.of(freno.explain()));
                 floating.redirectToPort(second.port());
-                // Until discovery has followed the address, a refusal can have other advice.
                 String advice = "run 'freno forget-host " + second.address() + "', which forgets only the missing";
-                eventually(advice, () -> freno.explain().getString("Text").contains(advice));
+                eventually(advice, () -> {
+                    explanations.add(freno.explain());
+                    return explanations.getLast().getString("Text").contains(advice);
+                });
+                explanations.forEach(explained -> expectNoAdviceToForget(explained, second));
                 freno.runCommand("forget-host", second.address());
                 freno.awaitAllowed();
                 freno.restart();
                 freno.awaitAllowed();
             }
+        }
+    }
+
+    /** Regression: until discovery had followed the virtual IP address, the advice was to retire the new primary. */
+    private static void expectNoAdviceToForget(JsonObject explained, DatabaseServer newPrimary) {
+        if (explained.getString("Text").contains(newPrimary.address() + " has no value")) {
+            assertThat(explained.getString("Advice", "")).as(explained.encode()).doesNotContain("forget-host");
         }
     }
 

@@ -115,6 +115,24 @@ abstract class DiscoveryScenarios {
         }
     }
 
+    /** Regression: the advice named only a skip, which ends after an hour. */
+    @Test
+    void stagingCopyThatIsDetachedGetsAdviceThatLasts() {
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            promote(third);
+            eventually("both servers may be the primary", () -> {
+                set.insertOrder(first);
+                third.execute("create database if not exists staging", "drop database staging");
+                return node.explain().contains("freno cannot tell whether");
+            });
+            node.awaitRefusal("freno cannot tell whether", third.address(), "freno forget-host");
+            awaitUnlisted(third, first);
+            node.run("forget-host", third.address());
+            expectWatched(node, second, first);
+        }
+    }
+
     @Test
     void serversThatAreGoneAreForgottenAfterTheConfiguredTimeAndCountAgainIfTheyAnswer() {
         String stores = SeededNode.forgettingAfterTwoSeconds(SeededNode.mySqlStores(first.address(), ""));
@@ -132,7 +150,8 @@ abstract class DiscoveryScenarios {
             node.awaitAllowed();
 
             third.start();
-            node.awaitRefusal(third.address());
+            node.awaitHost(third.address());
+            node.awaitRefusal();
         }
     }
 

@@ -95,7 +95,7 @@ public final class StoreJsonRenderer {
         String hint = cause == null
                 ? findWarning(report, now)
                 : RefusalCauseAndRemedy.of(cause)
-                        .adaptToStore(report.inventory().controls(), decisive, cause)
+                        .adaptToStore(report, decisive, cause)
                         .remedyAsPlainText()
                         .replaceFirst("\\.$", "");
         Long since = history.writesRefusedSinceMillis(report.refusal(), now);

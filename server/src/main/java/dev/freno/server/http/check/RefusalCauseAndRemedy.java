@@ -3,11 +3,16 @@ package dev.freno.server.http.check;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.HostControls;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.topology.ReplicationSituation;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +22,13 @@ import org.jspecify.annotations.Nullable;
  * @param cause why the check was refused; empty if it was allowed
  */
 public record RefusalCauseAndRemedy(String cause, String remedy) {
+    private static final Set<ReplicationSituation> SITUATIONS_WITH_A_STRAY_SERVER = Set.of(
+            ReplicationSituation.DETACHED_REPLICA,
+            ReplicationSituation.OLD_PRIMARY_RETURNS,
+            ReplicationSituation.STRANDED_REPLICA,
+            ReplicationSituation.SPLIT_BRAIN,
+            ReplicationSituation.CANNOT_TELL);
+
     /**
      * Returns the advice for a refused check, or null if the check was allowed.
      *
@@ -36,17 +48,14 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
         KnownProblem cause = store == null ? null : store.causeOf(finding);
         RefusalCauseAndRemedy usual =
                 cause != null ? of(cause) : finding.failure() != null ? of(finding.failure()) : of(verdict.reason());
-        return store == null ? usual : usual.adaptToStore(store.inventory().controls(), finding, cause);
+        return store == null ? usual : usual.adaptToStore(store, finding, cause);
     }
 
     /** Rewrites the remedy so that it can be followed in the way in which the store was configured. */
     public RefusalCauseAndRemedy adaptToStore(
-            HostControls controls, MetricCheckResult finding, @Nullable KnownProblem problem) {
+            StoreReport store, MetricCheckResult finding, @Nullable KnownProblem problem) {
+        HostControls controls = store.inventory().controls();
         ProbeFailureKind failure = finding.failure();
-        InstanceKey host = finding.host();
-        boolean mayBeRetired = failure == ProbeFailureKind.CONNECT
-                || failure == ProbeFailureKind.NOT_A_REPLICA
-                || (failure == ProbeFailureKind.TIMEOUT && problem == null);
         String adapted = controls.remembersServers() && failure == ProbeFailureKind.NOT_A_REPLICA && problem == null
                 ? "If your applications write to this server, point the replicas at it, and skip the other primary."
                         + " Otherwise start its replication. Until then, leave it out with `freno skip-host`."
@@ -62,18 +71,43 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                     + " name all standbys "
                     + (controls.isFromFlags() ? "with `--replica`." : "in `ReplicationSettings.Replicas`.");
         }
-        boolean advisesForgetting = mayBeRetired
-                && host != null
-                && controls.canForgetHost(host)
-                && problem != KnownProblem.UNWATCHABLE_REPLICA;
-        if (advisesForgetting) {
-            adapted += " If a server is gone for good, run `freno forget-host`.";
+        return new RefusalCauseAndRemedy(cause, adapted + adviseOnRetiring(store, finding, problem));
+    }
+
+    /** Returns the sentences, each after a space, on how a server leaves the store for good; empty if none apply. */
+    private static String adviseOnRetiring(
+            StoreReport store, MetricCheckResult finding, @Nullable KnownProblem problem) {
+        HostControls controls = store.inventory().controls();
+        InstanceKey host = finding.host();
+        ProbeFailureKind failure = finding.failure();
+        if (host == null || !controls.canForgetHost(host) || problem == KnownProblem.UNWATCHABLE_REPLICA) {
+            return "";
         }
-        if ((advisesForgetting && failure != ProbeFailureKind.NOT_A_REPLICA)
-                || (problem == KnownProblem.STANDBY_MISSING && controls.remembersServers())) {
-            adapted += " " + controls.adviseOnForgetAfter();
+        if (problem == KnownProblem.STANDBY_MISSING) {
+            return " " + controls.adviseOnForgetAfter();
         }
-        return new RefusalCauseAndRemedy(cause, adapted);
+        if (failure == ProbeFailureKind.CONNECT || (failure == ProbeFailureKind.TIMEOUT && problem == null)) {
+            return " If the server that does not answer is gone for good, run `freno forget-host` for it. "
+                    + controls.adviseOnForgetAfter();
+        }
+        boolean hasNoSource = failure == ProbeFailureKind.NOT_A_REPLICA || failure == ProbeFailureKind.PRIMARY_UNCLEAR;
+        return hasNoSource && !mayBeInFailover(store)
+                ? " If a server has left this cluster for good, as a staging copy does, and your applications do not"
+                        + " write to it, run `freno forget-host` for that server."
+                : "";
+    }
+
+    /** During a failover, the running server without a source is the new primary, which no advice may retire. */
+    private static boolean mayBeInFailover(StoreReport store) {
+        return store.diagnosis() == null
+                || !SITUATIONS_WITH_A_STRAY_SERVER.contains(store.diagnosis().situation())
+                || store.hosts().stream()
+                        .flatMap(List::stream)
+                        .anyMatch(host -> host.status() != HostStatus.SKIPPED
+                                && host.status() != HostStatus.IGNORED
+                                && host.reading() instanceof MetricReading.Failure failed
+                                && (failed.kind() == ProbeFailureKind.CONNECT
+                                        || failed.kind() == ProbeFailureKind.TIMEOUT));
     }
 
     public static RefusalCauseAndRemedy of(KnownProblem cause) {

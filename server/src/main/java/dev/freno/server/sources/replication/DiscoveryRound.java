@@ -6,9 +6,13 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.sources.HostControls;
 import dev.freno.server.sources.ReplicationFindings.Problem;
+import dev.freno.server.stores.topology.ChannelRoles;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +52,8 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
     /** Returns whether an operator has ignored a known server, by its address or its id. A seed cannot be ignored. */
     boolean isIgnored(KnownServer server) {
         return !seeds().contains(server.address())
-                && (isIgnored(server.address()) || isServerIdIgnored(server.identity().serverId()));
+                && (isIgnored(server.address())
+                        || isServerIdIgnored(server.identity().serverId()));
     }
 
     boolean isSkipped(InstanceKey host) {
@@ -71,6 +76,32 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
     /** Returns whether an operator has ignored or skipped a name that is no address. */
     boolean isNameLeftOut(String name) {
         return isNameIgnored(name) || isSkipped(new InstanceKey(name, InstanceKey.NO_PORT));
+    }
+
+    /**
+     * Returns the roles of the known MySQL or MariaDB servers that have reported their channels in this round.
+     *
+     * @param isIncluded whether a server's channels are to be considered
+     */
+    ChannelRoles computeRoles(ServerPoller<MySqlReport> poller, Predicate<InstanceKey> isIncluded) {
+        Map<InstanceKey, List<InstanceKey>> sourcesByServer = new HashMap<>();
+        for (KnownServer server : servers.all()) {
+            MySqlReport report = poller.reportOf(server.address());
+            if (report != null
+                    && isIncluded.test(server.address())
+                    && (report.channels() != null || (isSeed(server) && !server.isReplica()))) {
+                sourcesByServer.put(
+                        server.address(),
+                        report.readableChannels().stream()
+                                .map(servers::findAddressOfSource)
+                                .toList());
+            }
+        }
+        return ChannelRoles.of(sourcesByServer);
+    }
+
+    boolean isSeed(KnownServer server) {
+        return seeds().stream().anyMatch(server::hasAddress);
     }
 
     /** Returns how to name the replicas, with a flag or in the configuration, as part of a sentence. */

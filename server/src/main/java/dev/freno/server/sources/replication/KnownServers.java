@@ -101,6 +101,19 @@ final class KnownServers {
         return anyMatch(server -> server.hasAddress(address));
     }
 
+    /**
+     * Returns the address at which the store has a channel's source; the channel's own if the source is unknown. The
+     * address counts before the ids, because unrelated MariaDB primaries often have the same {@code server_id}.
+     */
+    InstanceKey findAddressOfSource(MySqlReport.Channel channel) {
+        return Stream.concat(
+                        servers.values().stream().filter(server -> server.hasAddress(channel.source())),
+                        servers.values().stream().filter(server -> channel.leadsTo(server.identity())))
+                .map(KnownServer::address)
+                .findFirst()
+                .orElse(channel.source());
+    }
+
     void put(KnownServer server) {
         servers.put(server.address(), server);
     }

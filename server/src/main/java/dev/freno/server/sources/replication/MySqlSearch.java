@@ -4,6 +4,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.MySqlReport.Channel;
+import dev.freno.server.stores.topology.ChannelRoles;
 import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.ArrayList;
@@ -188,25 +189,11 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
      * one, an unknown source of that replica belongs to another cluster, against which the replica would show no lag.
      */
     private @Nullable InstanceKey findPrimaryApartFrom(InstanceKey replica) {
+        ChannelRoles roles = round.computeRoles(poller, address -> !address.equals(replica));
         return round.servers().addresses().stream()
-                .filter(address -> !round.isSkipped(address) && isPrimaryApartFrom(replica, address))
+                .filter(address -> !round.isSkipped(address) && roles.isPrimary(address))
                 .findFirst()
                 .orElse(null);
-    }
-
-    /** A primary has no source, or replicates from a server that replicates from it in turn. */
-    private boolean isPrimaryApartFrom(InstanceKey replica, InstanceKey address) {
-        MySqlReport report = poller.reportOf(address);
-        return report != null
-                && !address.equals(replica)
-                && (List.of().equals(report.channels())
-                        || round.servers().anyMatch(other -> {
-                            MySqlReport partner = poller.reportOf(other.address());
-                            return partner != null
-                                    && !other.address().equals(replica)
-                                    && replicatesFrom(report, partner.identity())
-                                    && replicatesFrom(partner, report.identity());
-                        }));
     }
 
     /** Returns the problem of a replica all of whose sources are outside of the store; otherwise null. */
@@ -244,8 +231,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
     /** Returns whether a forgotten source still feeds its replica, and the store has no other primary. */
     private boolean isOnlyPrimary(Channel channel) {
         return channel.isConnected()
-                && !round.servers()
-                        .anyMatch(server -> !server.isReplica() && poller.reportOf(server.address()) != null);
+                && round.servers().addresses().stream().noneMatch(round.computeRoles(poller, _ -> true)::isPrimary);
     }
 
     private List<Problem> findProblems() {

@@ -141,7 +141,10 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
         }
     }
 
-    /** Returns the first address of each server of the cluster that is not in recovery. */
+    /**
+     * Returns the first address of each server of the cluster that is not in recovery. All of them become hosts, and the
+     * store's topology chooses the primary among them.
+     */
     private List<InstanceKey> findPrimaries(Set<InstanceKey> addresses, Set<String> clusters) {
         List<InstanceKey> primaries = new ArrayList<>();
         for (InstanceKey address : addresses) {

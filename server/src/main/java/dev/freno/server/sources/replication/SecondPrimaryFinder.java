@@ -3,11 +3,11 @@ package dev.freno.server.sources.replication;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings.Problem;
-import dev.freno.server.sources.replication.MySqlReport.Channel;
-import java.util.ArrayList;
+import dev.freno.server.stores.topology.ChannelRoles;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds a second MySQL or MariaDB primary that has replicas of its own and no seed. It can join a store if a replica is
@@ -17,13 +17,14 @@ import java.util.stream.Collectors;
 record SecondPrimaryFinder(DiscoveryRound round, ServerPoller<MySqlReport> poller) {
     /** Returns a problem for each such primary. A primary without replicas is refused by the store itself. */
     List<Problem> findProblems() {
+        ChannelRoles roles = round.computeRoles(poller, _ -> true);
         List<List<KnownServer>> trees = round.servers().all().stream()
-                .filter(this::isRunningPrimary)
-                .map(this::listWithReplicas)
+                .filter(server -> roles.isPrimary(server.address()) && !round.isSkipped(server.address()))
+                .map(primary -> listWithReplicas(primary, roles))
                 .filter(tree -> tree.size() > 1)
                 .toList();
         return trees.stream()
-                .filter(tree -> tree.stream().noneMatch(this::isSeed))
+                .filter(tree -> tree.stream().noneMatch(round::isSeed))
                 .flatMap(tree -> trees.stream()
                         .filter(other -> Collections.disjoint(tree, other))
                         .limit(1)
@@ -31,37 +32,11 @@ record SecondPrimaryFinder(DiscoveryRound round, ServerPoller<MySqlReport> polle
                 .toList();
     }
 
-    private boolean isRunningPrimary(KnownServer server) {
-        MySqlReport report = poller.reportOf(server.address());
-        return report != null && List.of().equals(report.channels()) && !round.isSkipped(server.address());
-    }
-
-    private boolean isSeed(KnownServer server) {
-        return round.seeds().stream().anyMatch(server::hasAddress);
-    }
-
     /** Returns a primary, followed by all servers that replicate from it, directly or through relays. */
-    private List<KnownServer> listWithReplicas(KnownServer primary) {
-        List<KnownServer> tree = new ArrayList<>(List.of(primary));
-        for (int i = 0; i < tree.size(); i++) {
-            KnownServer source = tree.get(i);
-            for (KnownServer server : round.servers().all()) {
-                MySqlReport report = poller.reportOf(server.address());
-                if (report != null
-                        && !tree.contains(server)
-                        && report.readableChannels().stream().anyMatch(channel -> leadsTo(channel, source))) {
-                    tree.add(server);
-                }
-            }
-        }
-        return tree;
-    }
-
-    /** Prefers the address to the ids, because unrelated MariaDB primaries often have the same {@code server_id}. */
-    private boolean leadsTo(Channel channel, KnownServer source) {
-        return round.servers().hasAddress(channel.source())
-                ? source.hasAddress(channel.source())
-                : channel.leadsTo(source.identity());
+    private List<KnownServer> listWithReplicas(KnownServer primary, ChannelRoles roles) {
+        Stream<KnownServer> replicas = round.servers().all().stream()
+                .filter(server -> roles.primariesOf(server.address()).contains(primary.address()));
+        return Stream.concat(Stream.of(primary), replicas).toList();
     }
 
     private static Problem describe(List<KnownServer> tree, List<KnownServer> other) {

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The {@link ReplicationRoles} around the server to which a job writes, from one status of each server. Unlike a store's
+ * The {@link ChannelRoles} around the server to which a job writes, from one status of each server. Unlike a store's
  * {@link Topology}, it infers no promotion: a writable relay whose source is unreachable stays a replica, because a
  * job's writes on it would be errant transactions.
  *
@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 public final class ReportedRoles {
     private final InstanceKey target;
     private final Map<InstanceKey, ServerStatus> statuses;
-    private final ReplicationRoles roles;
+    private final ChannelRoles roles;
 
     private ReportedRoles(InstanceKey target, Map<InstanceKey, ServerStatus> statuses) {
         this.target = target;
         this.statuses = statuses;
-        this.roles = ReplicationRoles.compute(statuses, Set.of(target), Set.of(), Map.of(), null, Map.of());
+        this.roles = new ChannelRoles(statuses, Set.of(target));
     }
 
     /**
@@ -73,8 +73,7 @@ public final class ReportedRoles {
 
     /** Returns whether the job's server is a primary. In a master-master pair, both servers are. */
     public boolean isTargetPrimary() {
-        return roles.isPrimary(target)
-                || (targetStatus().timeline() == null && sourcesOfTarget().isEmpty());
+        return roles.isPrimary(target);
     }
 
     /** Returns the addresses from which the job's server replicates, without the ignored ones. */
@@ -84,8 +83,7 @@ public final class ReportedRoles {
 
     /** Returns whether a server receives the writes of the job's server, directly or through relays. */
     public boolean replicatesFromTarget(InstanceKey server) {
-        return !isTarget(server)
-                && roles.primariesOf().getOrDefault(server, Set.of()).stream().anyMatch(this::isTarget);
+        return !isTarget(server) && roles.primariesOf(server).stream().anyMatch(this::isTarget);
     }
 
     /** Returns whether an address leads to the job's server. */

@@ -304,11 +304,27 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
         }
     }
 
+    @Test
+    void namedReplicaNeedNotBeTheServerThatWasOnceFoundAtItsAddress() {
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+        }
+        long serverId = third.queryLong("select @@server_id");
+        third.execute("stop replica", "set global server_id = 71", "start replica");
+        String stores = SeededNode.mySqlStores(first.address(), "")
+                .replace("\"Seeds\"", "\"Replicas\": [\"" + third.address() + "\"], \"Seeds\"");
+        try (SeededNode node = SeededNode.startAlone(directory, stores)) {
+            expectWatched(node, third, first);
+        } finally {
+            third.execute("stop replica", "set global server_id = " + serverId);
+        }
+    }
+
     /** A full server is no reason to hold jobs, but a new cluster behind the seed would reject the account. */
     @Test
     void seedThatRefusesNewLoginsHoldsJobsUnlessItIsAtItsConnectionLimit() {
         String refusedLogins = "select variable_value from information_schema.global_status"
-                + " where variable_name = 'ACCESS_DENIED_ERRORS'";
+                + " where variable_name = 'ABORTED_CONNECTS'";
         try (SeededNode node = startNode()) {
             node.awaitAllowed();
             first.execute("set sql_log_bin = 0", "alter user watcher with max_user_connections -1");

@@ -105,7 +105,10 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                     "",
                     false);
             return toDiscoveredHosts(
-                    new DiscoveryRound.Result(settings.seeds(), List.of(), List.of(problem), null), Set.of(), List.of(), null);
+                    new DiscoveryRound.Result(settings.seeds(), List.of(), List.of(problem), null),
+                    Set.of(),
+                    List.of(),
+                    null);
         }
     }
 
@@ -121,7 +124,8 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         DiscoveryRound round = new DiscoveryRound(settings, rules.get(), moments.now(), servers);
         Set<String> applied = applyForgetCommands(round, before.appliedCommands());
         boolean hasOtherSeeds = !before.seeds().equals(settings.seeds());
-        boolean forgetsServers = !settings.forgetAfter().isZero() && settings.replicas().isEmpty();
+        boolean forgetsServers =
+                !settings.forgetAfter().isZero() && settings.replicas().isEmpty();
         List<String> expired;
         DiscoveryRound.Result result;
         if (isMySql) {
@@ -169,6 +173,9 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
             KnownServer known = servers.at(host);
             if (report != null) {
                 serversByHost.put(host, report.identity());
+            } else if (poller.failureOf(host) == null) {
+                // Discovery does not poll a named replica, and so would never learn that it has been rebuilt.
+                serversByHost.remove(host);
             } else if (known != null && known.identity().isKnown()) {
                 serversByHost.putIfAbsent(host, known.identity());
             }

@@ -41,6 +41,7 @@ final class KnownServers {
     private final List<UnreachedReplicas.Row> unassignedRows = new ArrayList<>();
     private final Map<InstanceKey, ServerIdentity> forgotten = new LinkedHashMap<>();
     private final Map<InstanceKey, ServerIdentity> superseded = new LinkedHashMap<>();
+    private final Set<InstanceKey> retiredInRound = new HashSet<>();
 
     /**
      * @param formerIdentities the earlier identities of known servers, which this round updates. A source lists a
@@ -74,6 +75,16 @@ final class KnownServers {
 
     Map<InstanceKey, ServerIdentity> forgotten() {
         return forgotten;
+    }
+
+    /**
+     * Returns the addresses that the store must treat as skipped. Those that this round has retired are included even if
+     * no server refers to them, because the store keeps probing an unlisted server that may have been promoted.
+     */
+    Set<InstanceKey> findRetiredAddresses() {
+        Set<InstanceKey> retired = new HashSet<>(forgotten.keySet());
+        retiredInRound.stream().filter(address -> !hasAddress(address)).forEach(retired::add);
+        return retired;
     }
 
     Map<InstanceKey, ServerIdentity> superseded() {
@@ -157,7 +168,7 @@ final class KnownServers {
             } else {
                 servers.remove(server.address());
                 unassignedRows.addAll(server.unreached().confirmedRows());
-                addresses.forEach(address -> forgotten.put(address, server.identity()));
+                addresses.forEach(address -> retire(address, server.identity()));
             }
         }
     }
@@ -166,7 +177,13 @@ final class KnownServers {
     void forgetUntilItAnswers(KnownServer server) {
         supersede(server);
         // A seed that is not retired would join the store again as a server that was never reached.
-        seeds.stream().filter(server::hasAddress).forEach(seed -> forgotten.put(seed, ServerIdentity.UNKNOWN));
+        Stream.concat(Stream.of(server.address()), server.aliases().stream())
+                .forEach(address -> retire(address, ServerIdentity.UNKNOWN));
+    }
+
+    private void retire(InstanceKey address, ServerIdentity identity) {
+        forgotten.put(address, identity);
+        retiredInRound.add(address);
     }
 
     private boolean isRunning(KnownServer server) {

@@ -158,7 +158,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 Objects.requireNonNull(standbys.get()));
         cluster = latest;
         published = latest;
-        return toDiscoveredHosts(result, latest.forgotten().keySet(), expired, file.write(latest));
+        return toDiscoveredHosts(result, servers.findRetiredAddresses(), expired, file.write(latest));
     }
 
     /** The connection of {@code freno change} stays with one server, so its store must not follow a seed that moves. */

@@ -71,7 +71,7 @@ final class SchemaGuard {
                 && !delete.rows().analysis().readsOtherRows();
         this.watchesForeignKeys = plan.isDelete() && !(dialect instanceof PostgreSqlDialect);
         this.definitions = TableDefinitions.describe(connection, dialect, tables);
-        this.columns = isMove ? dialect.writableColumns(connection, table) : List.of();
+        this.columns = plan.copying().copiesAndDeletes() ? dialect.writableColumns(connection, table) : List.of();
         this.foreignKeys = watchesForeignKeys ? readForeignKeys(connection) : List.of();
     }
 
@@ -123,8 +123,9 @@ final class SchemaGuard {
 
     /** Returns the columns that a move's table has gained since an earlier plan, and that the new plan does not copy. */
     List<String> findUncopiedNewColumns(SchemaGuard earlier, ChangePlan plan) {
+        // With its new columns, a move can look like a job that only logs some columns. So the earlier plan decides.
         List<String> added = columns.stream()
-                .filter(column -> !earlier.columns.contains(column))
+                .filter(column -> earlier.isMove && !earlier.columns.contains(column))
                 .toList();
         return added.stream()
                 .filter(column -> plan.statements().stream().noneMatch(sql -> copiesColumn(sql, column)))

@@ -92,7 +92,7 @@ class StatementsPageTest {
                     deletes its rows in one transaction.
 
                     A move must not lose child rows, so freno refuses a cascade. It allows the cascade if the `INSERT` only adds up sums,
-                    or writes tombstones: the key and one more column, or up to three more if that omits half of the table's columns.
+                    or writes tombstones: only the key, or up to three more columns if that omits half of the table's columns.
                     """,
                     "INSERT INTO copies SELECT * FROM orders WHERE state = 'old'; DELETE FROM orders WHERE state = 'old'",
                     "WITH gone AS (DELETE FROM orders WHERE state = 'old' RETURNING *) INSERT INTO copies SELECT * FROM gone"),

@@ -11,6 +11,7 @@ import dev.freno.change.syntax.SqlStatement.Insert;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.With;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +58,11 @@ final class KeptRows {
         boolean omitsHalf = omitted.size() >= logged.size();
         logged.removeAll(
                 Names.normalize(UniqueKeyFinder.findColumns(planning.connection(), planning.dialect(), table.name())));
-        return omitted.isEmpty() || logged.size() > (omitsHalf ? MAX_LOGGED_COLUMNS : 1);
+        // A copy of a large object's OID is worthless if a trigger frees the object.
+        return omitted.isEmpty()
+                || logged.size() > (omitsHalf ? MAX_LOGGED_COLUMNS : 0)
+                || !Collections.disjoint(
+                        logged, Names.normalize(planning.catalog().largeObjectColumns(table)));
     }
 
     private static boolean onlyAddsUp(SqlStatement root, Insert insert) {

@@ -107,6 +107,11 @@ public interface Catalog {
     /** Returns the columns of a table or view, in the order of their definition. */
     List<ColumnDefinition> columns(TableId table) throws SQLException;
 
+    /** Returns the quoted columns that can refer to a PostgreSQL large object: those of the type {@code oid} or {@code lo}. */
+    default List<String> largeObjectColumns(TableId table) throws SQLException {
+        return List.of();
+    }
+
     /** Returns the foreign keys that reference the given table, including self-references. */
     List<ForeignKey> foreignKeysTo(String table) throws SQLException;
 

@@ -184,6 +184,13 @@ final class PostgreSqlCatalog implements Catalog {
     }
 
     @Override
+    public List<String> largeObjectColumns(TableId table) throws SQLException {
+        String select = "SELECT quote_ident(attname) FROM pg_attribute JOIN pg_type t ON t.oid = atttypid"
+                + " WHERE attrelid = CAST(? AS oid) AND attnum > 0 AND 'oid'::regtype IN (t.oid, typbasetype, typelem)";
+        return queries.column(select, oidOf(table.name()));
+    }
+
+    @Override
     public List<String> tablesInSameSchema(String table) throws SQLException {
         String select = "SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition"
                 + " AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass(?)) ORDER BY 1";

@@ -211,6 +211,19 @@ class ScriptPostgresIT extends ScriptContract {
     }
 
     @Test
+    void copyOfALargeObjectIsAMoveHoweverFewColumnsItHas() throws SQLException {
+        executeSql(
+                "CREATE TABLE scans (id INT PRIMARY KEY, image OID, a INT, b INT, c INT)",
+                "CREATE TABLE old_scans (id INT, image OID)",
+                "CREATE TABLE scan_notes (scan INT REFERENCES scans ON DELETE CASCADE)",
+                "INSERT INTO scans VALUES (1); INSERT INTO scan_notes VALUES (1)");
+
+        assertThat(refusalOf(scriptTask(
+                        "INSERT INTO old_scans SELECT id, image FROM scans WHERE true; DELETE FROM scans WHERE true")))
+                .hasMessageContaining("without a copy");
+    }
+
+    @Test
     void variableOfPsqlIsNamedAsTheCause() {
         assertNoAdvice("\\set least 7\nDELETE FROM orders WHERE total < :least;", "variables of psql");
     }

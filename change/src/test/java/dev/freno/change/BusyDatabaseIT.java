@@ -4,9 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.freno.change.chunk.ChunkWriter;
+import dev.freno.change.chunk.StatementChunkWriter;
+import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.sql.ChunkRows;
+import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.RowKey;
 import dev.freno.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.StandaloneServer;
@@ -16,6 +23,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -79,6 +87,32 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> runToEnd(createJob(move, connectionsForAccount(JOB))))
                 .withMessageContaining("would delete rows of orders without a copy");
+    }
+
+    /** Regression: MariaDB reported that the interrupted DELETE had found no rows, and the job skipped the chunk. */
+    @Test
+    void deleteThatTimesOutInTheOptimizerFailsInsteadOfSkippingItsRows() throws SQLException {
+        executeSql(
+                "CREATE TABLE links (a INT, b INT, c VARBINARY(255), KEY (b, c, a), KEY (c, b, a), PRIMARY KEY (a, b, c))",
+                "INSERT INTO links SELECT n, 0, 'a' FROM numbers");
+        List<RowKey> keys = IntStream.rangeClosed(1, 1_000)
+                .mapToObj(n -> new RowKey(List.of(Integer.toString(n), "0", "61")))
+                .toList();
+        try (Connection connection = connect()) {
+            ChangePlan plan =
+                    ChangePlan.of(connection, Dialect.of(connection), new ChangeTask.Delete("links", "true", null));
+            Sql.execute(connection, "/*M! SET max_statement_time = 0.1 */");
+            ChunkWriter.Request chunk = new ChunkWriter.Request(new ChunkRows.ByKeys(keys), 1_000, 1_000, null);
+
+            Throwable failure = catchThrowable(
+                    () -> new StatementChunkWriter(plan, plan.statements()).writeChunk(connection, chunk));
+
+            if (failure == null) {
+                assertThat(countRows("links")).isZero();
+            } else {
+                assertThat(failure).hasMessageContaining("max_statement_time");
+            }
+        }
     }
 
     @Test

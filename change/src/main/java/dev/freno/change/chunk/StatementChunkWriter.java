@@ -8,6 +8,7 @@ import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableRowCount;
 import dev.freno.change.syntax.RowChange;
+import dev.freno.change.syntax.SqlStatement;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class StatementChunkWriter implements ChunkWriter {
     /** The codes of the warnings with which MySQL reports that it truncated or replaced a value when storing it. */
     private static final Set<Integer> VALUE_CHANGED = Set.of(1048, 1263, 1264, 1265, 1366);
+
+    /** A range without matching rows is common, and only confirmed if it was slow enough to have been interrupted. */
+    private static final long SUSPICIOUS_NANOS = 1_000_000_000;
 
     private final ChangePlan plan;
     private final List<SqlTemplate> statements;
@@ -84,7 +88,7 @@ public final class StatementChunkWriter implements ChunkWriter {
                 counts.addAll(targets.splitAffectedRowsByTable(before, execute(connection, statement, request.rows())));
                 continue;
             }
-            int changed = execute(connection, statement, request.rows());
+            int changed = executeAndConfirm(connection, statement, request.rows());
             if (statement.tokenEquals(0, "SET")) {
                 continue;
             }
@@ -115,6 +119,26 @@ public final class StatementChunkWriter implements ChunkWriter {
             targetCounts.put(statement, hasSeveralTargets ? new MultiTableRowCounter(connection, sql) : null);
         }
         return targetCounts.get(statement);
+    }
+
+    /**
+     * If a timeout or {@code KILL QUERY} interrupts the optimizer, MariaDB's single-table {@code DELETE} reports success and
+     * no rows. A list of 1,000 composite keys keeps the optimizer busy for seconds. The multi-table syntax reports the
+     * interruption, so a suspicious result is confirmed with that syntax. Without a key, the job's last search does that.
+     */
+    private int executeAndConfirm(Connection connection, SqlTemplate statement, ChunkRows rows) throws SQLException {
+        long began = System.nanoTime();
+        int changed = execute(connection, statement, rows);
+        boolean isSuspicious = changed == 0
+                && (rows instanceof ChunkRows.ByKeys || System.nanoTime() - began > SUSPICIOUS_NANOS)
+                && !statement.isPostgres()
+                && plan.key().isUnique();
+        return isSuspicious
+                        && statement.tokenEquals(1, "FROM")
+                        && statement.tree() instanceof SqlStatement.Delete delete
+                        && delete.isOnPlainTable()
+                ? execute(connection, statement.of(statement.replaceTokens(1, 1, delete.fromText())), rows)
+                : changed;
     }
 
     private int execute(Connection connection, SqlTemplate statement, ChunkRows rows) throws SQLException {

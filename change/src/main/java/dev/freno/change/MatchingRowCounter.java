@@ -4,6 +4,7 @@ import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.sql.PostgreSqlDialect;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.Sql.Parameter;
@@ -81,6 +82,10 @@ public final class MatchingRowCounter {
         try {
             transactions.connect();
             transactions.begin(JobConnectionFactory.TransactionPurpose.COUNT, true);
+            if (transactions.dialect() instanceof PostgreSqlDialect) {
+                // Parallel workers would take two more processors from the application.
+                Sql.execute(transactions.connection(), "SET LOCAL max_parallel_workers_per_gather = 0");
+            }
             // On MySQL, a transaction's snapshot is taken by its first read of a table.
             Sql.queryString(
                     transactions.connection(), "SELECT 1 FROM " + plan.key().table() + " LIMIT 1");

@@ -101,6 +101,7 @@ final class ChunkTransaction {
             ChunkWriter.Result result =
                     TriggerConfirmation.writeChunk(transactions.connection(), plan, writer, request);
             if (canRollBack) {
+                transactions.notifyChunkObserver();
                 repeatIfLockTimeoutWasSwallowed(result);
                 schema.confirm(transactions.connection(), hasOneSnapshot);
             }

@@ -12,6 +12,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -347,6 +353,37 @@ abstract class ChangeRunContract {
             assertThat(secondsSlowedByLoad(directory, "clerk", "--ignore-replicas", "--ignore=load"))
                     .isZero();
             assertThat(secondsSlowedByLoad(directory, "job", "--max-busy=100")).isZero();
+        }
+    }
+
+    /** Beside short statements, the job counts the sessions within each chunk's transaction, which must stay intact. */
+    @Test
+    void jobChangesAllRowsBesideAnApplicationWithShortStatements(@TempDir Path directory) throws Exception {
+        createOrdinaryAccount();
+        String sleep = kind == TwinDatabases.ServerProduct.POSTGRESQL ? "select pg_sleep(0.02)" : "select sleep(0.02)";
+        AtomicBoolean isOver = new AtomicBoolean();
+        List<Future<Boolean>> sessions = new ArrayList<>();
+        try (ExecutorService application = Executors.newCachedThreadPool()) {
+            for (int i = 0; i < 16; i++) {
+                sessions.add(application.submit(() -> {
+                    try (Connection connection = databases.connect("plain")) {
+                        while (!isOver.get()) {
+                            TwinDatabases.execute(connection, List.of(sleep));
+                            LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(100_000_000));
+                        }
+                    }
+                    return true;
+                }));
+            }
+            try {
+                // The rate keeps the chunks small, so that the job notices the application before it ends.
+                var _ = secondsSlowedByLoad(directory, "clerk", "--ignore-replicas", "--max-rate=1000");
+            } finally {
+                isOver.set(true);
+            }
+        }
+        for (Future<Boolean> session : sessions) {
+            assertThat(session.get()).isTrue();
         }
     }
 

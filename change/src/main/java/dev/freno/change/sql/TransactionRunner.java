@@ -26,6 +26,7 @@ public final class TransactionRunner {
     private @Nullable String readCommittedSql;
 
     private JobConnectionFactory.TransactionPurpose chunkPurpose = JobConnectionFactory.TransactionPurpose.CHANGE;
+    private ChunkObserver chunkObserver = connection -> {};
     private boolean isClockStopped;
     private boolean isCommitInDoubt;
 
@@ -35,8 +36,23 @@ public final class TransactionRunner {
         T run(Connection connection) throws SQLException;
     }
 
+    /** Runs a short query within a chunk's transaction, which it must leave open. An exception fails the chunk. */
+    @FunctionalInterface
+    public interface ChunkObserver {
+        void onRowsChanged(Connection connection) throws SQLException;
+    }
+
     public TransactionRunner(JobConnectionFactory sessions) {
         this.sessions = sessions;
+    }
+
+    /** Sets what runs right after the statements of each chunk that can be rolled back. */
+    public void observeChunks(ChunkObserver observer) {
+        chunkObserver = observer;
+    }
+
+    public void notifyChunkObserver() throws SQLException {
+        chunkObserver.onRowsChanged(connection());
     }
 
     public boolean hasOpenConnection() {

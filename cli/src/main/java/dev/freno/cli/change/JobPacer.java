@@ -45,11 +45,14 @@ final class JobPacer {
                 : chunk.compareTo(timing.chunkTime()) < 0 ? chunk : timing.chunkTime();
     }
 
-    /** Decides on the pause after a step. Call it at once, while the application's requests still queue behind the chunk. */
+    /** Decides on the pause after a step. */
     void recordStep(ChangeJob job, StepResult step) {
         long nowNanos = System.nanoTime();
         if (rateLimit != null) {
             rateLimit.recordStep(job, step, nowNanos);
+        }
+        if (load != null && step instanceof StepResult.JobReady) {
+            job.sessionBetweenSteps().observeChunks(load::sampleBeforeCommit);
         }
         if (!(step instanceof StepResult.ChunkDone chunk)) {
             return;
@@ -93,13 +96,13 @@ final class JobPacer {
     void awaitNextChunk() throws SQLException, InterruptedException {
         long endNanos = chunkEndNanos + pause.toNanos();
         for (long fromNanos = System.nanoTime(); endNanos - fromNanos > 0; ) {
-            long sleepNanos = load == null || sampledSession == null ? LONGEST_SLEEP_NANOS : load.nanosUntilSample();
+            long sleepNanos = load == null || sampledSession == null
+                    ? LONGEST_SLEEP_NANOS
+                    : load.nanosUntilSample(fromNanos - chunkEndNanos);
             Duration sleep = Duration.ofNanos(Math.min(endNanos - fromNanos, sleepNanos));
             run.stop().runInterruptibly(() -> Thread.sleep(sleep));
             if (load != null && sampledSession != null) {
-                long nowNanos = System.nanoTime();
-                load.sampleDuringPause(
-                        sampledSession, nowNanos - fromNanos, Duration.ofNanos(nowNanos - chunkEndNanos));
+                load.sampleDuringPause(sampledSession, System.nanoTime() - chunkEndNanos);
             }
             long toNanos = System.nanoTime();
             run.view().onSlowedDown(cause, Duration.ofNanos(toNanos - fromNanos));

@@ -7,10 +7,11 @@ import dev.freno.cli.change.pace.SpeedController;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 
 /**
- * Takes the samples for a {@link SpeedController}. It uses the job's own connection between two chunks, so it needs no login,
- * never counts the job itself, and also works behind a pooler with a single connection. Not thread-safe.
+ * Takes the samples for a {@link SpeedController}. It uses the job's own connection, so it needs no login, never counts the
+ * job itself, and also works behind a pooler with a single connection. Not thread-safe.
  */
 final class LoadSampler {
     private static final long LEAST_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
@@ -25,10 +26,10 @@ final class LoadSampler {
     private final SessionCounter counter;
     private final SpeedController controller = new SpeedController();
     private long fastestSampleNanos;
-    private long unsampledWorkNanos;
-    private long unsampledPauseNanos;
+    private long sampledNanos = System.nanoTime();
     private long nextWaitingCountNanos = System.nanoTime();
     private int waitingSessions;
+    private boolean hasSampleOfChunk;
     private boolean isRefused;
 
     LoadSampler(RunContext run) {
@@ -36,13 +37,24 @@ final class LoadSampler {
         this.counter = run.isPostgres() ? SessionCounter.POSTGRESQL : SessionCounter.MYSQL;
     }
 
-    /** Takes a sample right after a chunk, and returns how long the job must pause. */
-    Duration sampleAfterChunk(TransactionRunner session, Duration chunkTime) {
-        unsampledWorkNanos += chunkTime.toNanos();
-        if (fastestSampleNanos == 0 || unsampledWorkNanos >= intervalNanos()) {
-            takeSample(session, unsampledWorkNanos, Duration.ZERO);
-            unsampledWorkNanos = 0;
+    /**
+     * Takes a sample right after a chunk's statements, within the chunk's transaction. By the end of the commit, the
+     * requests that have queued behind the chunk are gone. An idle server needs no such sample.
+     */
+    void sampleBeforeCommit(Connection connection) throws SQLException {
+        if (!isRefused && controller.isApplicationNoticeable() && nanosUntilInterval() == 0) {
+            int sessions = countActiveSessions(connection);
+            controller.recordSampleInChunk(sessions, takeTimeSinceLastSample());
+            hasSampleOfChunk = true;
         }
+    }
+
+    /** Takes a sample unless the chunk has taken one, and returns how long the job must pause. */
+    Duration sampleAfterChunk(TransactionRunner session, Duration chunkTime) {
+        if (!hasSampleOfChunk && (fastestSampleNanos == 0 || nanosUntilInterval() == 0)) {
+            sampleBetweenChunks(session, controller::recordSampleInChunk);
+        }
+        hasSampleOfChunk = false;
         return isRefused ? Duration.ZERO : controller.pauseAfter(chunkTime);
     }
 
@@ -61,37 +73,58 @@ final class LoadSampler {
         controller.recordBackgroundQuery(false);
     }
 
-    /** Returns how long the job may pause before the next sample is due. */
-    long nanosUntilSample() {
-        return Math.max(0, intervalNanos() - unsampledPauseNanos);
+    /** Returns how long a job that has paused for the given time may sleep before the next sample is due. */
+    long nanosUntilSample(long pausedNanos) {
+        return Math.max(nanosUntilInterval(), SpeedController.SETTLING_TIME.toNanos() - pausedNanos);
     }
 
-    /** Records that the job has paused for some more time, and takes a sample if one is due. */
-    void sampleDuringPause(TransactionRunner session, long pausedNanos, Duration sinceChunk) {
-        unsampledPauseNanos += pausedNanos;
-        if (nanosUntilSample() == 0) {
-            takeSample(session, unsampledPauseNanos, sinceChunk);
-            unsampledPauseNanos = 0;
+    /** Takes a sample if one is due. */
+    void sampleDuringPause(TransactionRunner session, long pausedNanos) {
+        if (nanosUntilSample(pausedNanos) == 0) {
+            sampleBetweenChunks(session, controller::recordSampleInPause);
         }
     }
 
-    private long intervalNanos() {
-        return Math.clamp(INTERVAL_IN_SAMPLE_TIMES * fastestSampleNanos, LEAST_INTERVAL_NANOS, LONGEST_INTERVAL_NANOS);
+    private long nanosUntilInterval() {
+        long intervalNanos =
+                Math.clamp(INTERVAL_IN_SAMPLE_TIMES * fastestSampleNanos, LEAST_INTERVAL_NANOS, LONGEST_INTERVAL_NANOS);
+        return Math.max(0, intervalNanos - (System.nanoTime() - sampledNanos));
     }
 
-    private void takeSample(TransactionRunner session, long periodNanos, Duration sinceChunk) {
+    private Duration takeTimeSinceLastSample() {
+        long previousNanos = sampledNanos;
+        sampledNanos = System.nanoTime();
+        return Duration.ofNanos(sampledNanos - previousNanos);
+    }
+
+    private int countActiveSessions(Connection connection) throws SQLException {
+        CancellableSession sampling = CancellableSession.fromProxiedConnection(connection);
+        long otherOwnSessions = run.sessions().statementCanceller().findOpenTransactions().stream()
+                .filter(transaction -> !transaction.session().equals(sampling))
+                .count();
+        long startNanos = System.nanoTime();
+        int sessions = counter.countActive(connection, (int) otherOwnSessions);
+        long nanos = System.nanoTime() - startNanos;
+        fastestSampleNanos = fastestSampleNanos == 0 ? nanos : Math.min(fastestSampleNanos, nanos);
+        return sessions;
+    }
+
+    private void sampleBetweenChunks(TransactionRunner session, BiConsumer<Integer, Duration> record) {
+        Duration elapsed = takeTimeSinceLastSample();
         if (isRefused || !session.hasOpenConnection()) {
             return;
         }
         try {
-            int ownSessions =
-                    run.sessions().statementCanceller().findOpenTransactions().size();
-            long startNanos = System.nanoTime();
-            int sessions = counter.countActive(session.connection(), ownSessions);
-            long nanos = System.nanoTime() - startNanos;
-            fastestSampleNanos = fastestSampleNanos == 0 ? nanos : Math.min(fastestSampleNanos, nanos);
-            countWaitingSessionsIfDue(session.connection(), sessions);
-            controller.recordSample(sessions, Duration.ofNanos(periodNanos), sinceChunk);
+            Connection connection = session.connection();
+            if (run.isPostgres()) {
+                connection.setAutoCommit(true);
+            }
+            int sessions = countActiveSessions(connection);
+            countWaitingSessionsIfDue(connection, sessions);
+            if (!connection.getAutoCommit()) {
+                connection.rollback();
+            }
+            record.accept(sessions, elapsed);
         } catch (SQLException failed) {
             SqlFailure failure = SqlFailure.of(failed);
             isRefused = failure.kind() == SqlFailure.Kind.FINAL;

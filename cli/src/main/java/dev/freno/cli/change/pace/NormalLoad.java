@@ -6,7 +6,7 @@ package dev.freno.cli.change.pace;
  */
 final class NormalLoad {
     /** A sample's weight fades with this time constant, in seconds. */
-    private static final double MEMORY_SECONDS = 15;
+    private static final double MEMORY_SECONDS = 30;
 
     /** The estimate rests on at most this many samples, so that it follows a surge during which the job mostly pauses. */
     private static final double MOST_SAMPLES = 150;
@@ -14,34 +14,51 @@ final class NormalLoad {
     /** The time constant of {@link #longTermMean}, in seconds. */
     private static final double LONG_TERM_SECONDS = 300;
 
-    /** During this first part of a run, in seconds, there is no earlier load to compare with. */
-    private static final double FIRST_SECONDS = 1;
+    /** During this many first samples of a run, there is no earlier load to compare with. */
+    private static final int FIRST_SAMPLES = 30;
 
     /** The normal load is at most this factor above the long-term mean, plus {@link #SUDDEN_SESSIONS}. */
     private static final double SUDDEN_FACTOR = 1.5;
 
     private static final double SUDDEN_SESSIONS = 2;
 
-    private double seconds;
+    /** The weight of the newest sample in {@link #recentMean}. */
+    private static final double RECENT_WEIGHT = 0.05;
+
+    /** A surge is over if the recent samples are this far below half of the mean. */
+    private static final double FALLEN_SESSIONS = 0.25;
+
+    /** The estimate then rests on only this many samples, so that the surge is soon forgotten. */
+    private static final double SAMPLES_AFTER_FALL = 10;
+
+    private long allSamples;
     private double weight;
     private double mean;
+    private double recentMean;
     private double variance;
     private double longTermMean;
 
     void advance(double elapsedSeconds) {
-        seconds += elapsedSeconds;
         weight *= Math.exp(-elapsedSeconds / MEMORY_SECONDS);
         longTermMean += (mean - longTermMean) * Math.min(1, elapsedSeconds / LONG_TERM_SECONDS);
     }
 
     void addSample(int sessions) {
-        weight = Math.min(weight + 1, MOST_SAMPLES);
+        allSamples++;
+        recentMean += (sessions - recentMean) * Math.max(RECENT_WEIGHT, 1.0 / allSamples);
+        boolean hasFallen = recentMean < mean / 2 - FALLEN_SESSIONS;
+        weight = Math.min(weight + 1, hasFallen ? SAMPLES_AFTER_FALL : MOST_SAMPLES);
         double deviation = sessions - mean;
         mean += deviation / weight;
         variance += (deviation * (sessions - mean) - variance) / weight;
-        if (seconds <= FIRST_SECONDS) {
+        if (allSamples <= FIRST_SAMPLES) {
             longTermMean = mean;
         }
+    }
+
+    /** Returns on how many samples the estimate rests, where an old sample counts only in part. */
+    double samples() {
+        return Math.max(1, weight);
     }
 
     double sessions() {
@@ -57,7 +74,7 @@ final class NormalLoad {
     }
 
     double variance() {
-        return Math.min(variance, sessions() * (1 + sessions()));
+        return Math.clamp(variance, 0, sessions() * (1 + sessions()));
     }
 
     /**

@@ -6,8 +6,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Counts the application's active sessions with queries that need no privilege, and that lock no table. Each method leaves
- * the connection without an open transaction.
+ * Counts the application's active sessions with queries that need no privilege, and that lock no table. The queries
+ * may run within a transaction, which stays open.
  */
 public enum SessionCounter {
     /**
@@ -27,13 +27,11 @@ public enum SessionCounter {
 
         @Override
         public int countActive(Connection connection, int otherOwnSessions) throws SQLException {
-            connection.setAutoCommit(true);
             return Integer.parseInt(Sql.queryString(connection, ACTIVE_SESSIONS));
         }
 
         @Override
         public int countWaiting(Connection connection) throws SQLException {
-            connection.setAutoCommit(true);
             return Integer.parseInt(Sql.queryString(connection, ACTIVE_SESSIONS + ONLY_WAITING));
         }
     },
@@ -58,9 +56,6 @@ public enum SessionCounter {
 
         private static int readStatus(Connection connection, String variable) throws SQLException {
             String value = Database.queryVariable(connection, "SHOW GLOBAL STATUS LIKE '" + variable + "'");
-            if (!connection.getAutoCommit()) {
-                connection.rollback();
-            }
             // Innodb_row_lock_current_waits is not updated atomically, and can wrap around below 0.
             return value.matches("\\d{1,6}") ? Integer.parseInt(value) : 0;
         }

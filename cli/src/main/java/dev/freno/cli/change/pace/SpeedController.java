@@ -3,9 +3,9 @@ package dev.freno.cli.change.pace;
 import java.time.Duration;
 
 /**
- * Decides which share of the time a job may work, from samples of the number of the application's active sessions. The
- * speed falls while the samples are above the normal load plus a tolerance, and rises while they are below. Each sample moves
- * the speed only a little, so that noise cancels out.
+ * Decides which share of the time a job may work, by comparing the number of the application's active sessions during the
+ * job's chunks with that during its pauses. The job runs at full speed while the difference is within a tolerance. At four
+ * times the tolerance, it works a quarter of the time, so that the average over time is again within the tolerance.
  *
  * <p>Pure: time passes only through the durations of the samples. Not thread-safe.
  */
@@ -25,34 +25,34 @@ public final class SpeedController {
     /** How many samples it takes to tell whether their number varies. */
     private static final int SAMPLES_FOR_CHURN = 10;
 
-    /** The application's mean latency may grow by this share. */
-    private static final double TOLERATED_GROWTH = 0.2;
+    /**
+     * A job may add this share to the normal load, plus {@link #TOLERATED_SESSIONS}. The samples show only about half of
+     * the growth in latency, because requests also wait where no sample counts them, such as between two statements.
+     */
+    private static final double TOLERATED_GROWTH = 0.1;
 
     private static final double TOLERATED_SESSIONS = 0.1;
-
-    /** The logarithm of the speed changes by this much in a second, if the samples are one standard deviation off. */
-    private static final double GAIN = 1.5;
-
-    /** The variance that is assumed at least, because a sample is a whole number. */
-    private static final double LEAST_VARIANCE = 0.25;
 
     /** One sample lowers the speed by at most this factor, because a disk can also stall without the job. */
     private static final double STRONGEST_CUT = 0.6;
 
-    /** The speed can rise above 1 up to this value, so that noise does not cause pauses on a server with spare capacity. */
-    private static final double HEADROOM = 1.5;
+    /** Beside an application, the speed rises by at most this factor in a second, so that a few lucky samples do no harm. */
+    private static final double FASTEST_RISE = 1.5;
 
-    /** The job continues at this speed when it first notices the application, before it has measured its own effect. */
-    private static final double CAUTIOUS_SPEED = 0.5;
+    /** Beside an application, a job keeps this speed until the samples show that it must be slower or may be faster. */
+    private static final double CAUTIOUS_SPEED = 0.2;
 
     /** A sample shows the normal load if the job has paused for at least this time. */
-    private static final Duration SETTLING_TIME = Duration.ofMillis(100);
+    public static final Duration SETTLING_TIME = Duration.ofMillis(80);
 
     /** A job that makes no long pauses pauses for this time now and then, to measure the normal load. */
     private static final Duration MEASURING_PAUSE = Duration.ofMillis(500);
 
-    /** A job makes no measuring pause before it has run this many seconds, so a small job does not wait for one. */
-    private static final double SHORT_JOB_SECONDS = 0.25;
+    /**
+     * A job makes no measuring pause before its chunks have taken this time. So a small job does not wait for one, and the
+     * chunks of a large job have grown to their full size.
+     */
+    private static final Duration SHORT_JOB = Duration.ofMillis(400);
 
     private static final double LEAST_SECONDS_BETWEEN_MEASUREMENTS = 2;
     private static final double MOST_SECONDS_BETWEEN_MEASUREMENTS = 10;
@@ -70,9 +70,12 @@ public final class SpeedController {
     private static final double LEAST_SPEED_BESIDE_QUERY = 0.5;
 
     private final NormalLoad normal = new NormalLoad();
-    private double speed = HEADROOM;
+    private final ExtraSessions extra = new ExtraSessions(normal);
+    private double speed = 1;
     private double seconds;
-    private double nextMeasurementSeconds = SHORT_JOB_SECONDS;
+    private double lastChunkSeconds;
+    private double nextMeasurementSeconds;
+    private Duration workedTime = Duration.ZERO;
     private boolean hasMeasured;
     private long samples;
     private int lastSample;
@@ -82,36 +85,39 @@ public final class SpeedController {
     private boolean isBackgroundQueryRunning;
 
     /**
-     * Records how many sessions of the application are active.
+     * Records how many sessions of the application are active during a chunk, and adjusts the speed.
      *
-     * @param period the working time or the pause that this sample stands for
-     * @param sinceChunk how long ago the last chunk ended; zero for a sample that stands for working time
+     * @param elapsed the time since the previous sample of either kind
      */
-    public void recordSample(int sessions, Duration period, Duration sinceChunk) {
-        double periodSeconds = period.toNanos() / 1e9;
-        samples++;
-        churn += samples == 1 ? 0 : (Math.abs(sessions - lastSample) - churn) * SMOOTHING;
-        recentSessions += (sessions - recentSessions) * Math.max(SMOOTHING, 1.0 / samples);
-        lastSample = sessions;
-
-        boolean isSettled = !isBackgroundQueryRunning && sinceChunk.compareTo(SETTLING_TIME) >= 0;
-        if (isSettled || !isApplicationNoticeable()) {
+    public void recordSampleInChunk(int sessions, Duration elapsed) {
+        recordSample(sessions, elapsed);
+        double sinceLastChunk = seconds - lastChunkSeconds;
+        lastChunkSeconds = seconds;
+        double extraSessions;
+        if (!isApplicationNoticeable()) {
             normal.addSample(sessions);
+            double working = recentSessions - waitingSessions;
+            extraSessions = working - normal.limitSuddenRise(working);
+        } else if (hasMeasured) {
+            extra.addSample(sessions, sinceLastChunk);
+            extraSessions = extra.estimate(toleratedSessions() / CAUTIOUS_SPEED);
+        } else {
+            extraSessions = 0;
         }
-        normal.advance(periodSeconds);
-        seconds += periodSeconds;
-        if (isSettled) {
-            scheduleNextMeasurement();
-        }
-        adjustSpeed(sessions, periodSeconds);
+        moveSpeedTowards(toleratedSessions() / Math.max(toleratedSessions(), extraSessions), sinceLastChunk);
     }
 
-    /** Whether short statements come and go. A number that stays the same, such as that of one long report, is no queue. */
-    private boolean isApplicationNoticeable() {
-        return churn > NOTICEABLE_CHURN;
-    }
-
-    private void scheduleNextMeasurement() {
+    /**
+     * Records how many sessions of the application are active when the job has paused for at least {@link #SETTLING_TIME}.
+     *
+     * @param elapsed the time since the previous sample of either kind
+     */
+    public void recordSampleInPause(int sessions, Duration elapsed) {
+        recordSample(sessions, elapsed);
+        if (isBackgroundQueryRunning) {
+            return;
+        }
+        normal.addSample(sessions);
         nextMeasurementSeconds =
                 seconds + Math.clamp(seconds, LEAST_SECONDS_BETWEEN_MEASUREMENTS, MOST_SECONDS_BETWEEN_MEASUREMENTS);
         if (!hasMeasured && isApplicationNoticeable()) {
@@ -120,14 +126,33 @@ public final class SpeedController {
         }
     }
 
-    private void adjustSpeed(int sessions, double periodSeconds) {
-        double expected = isApplicationNoticeable()
-                ? normal.sessions()
-                : waitingSessions + normal.limitSuddenRise(sessions - waitingSessions);
-        double limit = expected + TOLERATED_GROWTH * normal.shortSessions() + TOLERATED_SESSIONS;
-        double deviations = (sessions - limit) / Math.sqrt(normal.variance() + LEAST_VARIANCE);
-        double factor = Math.clamp(Math.exp(-GAIN * deviations * periodSeconds), STRONGEST_CUT, 1 / STRONGEST_CUT);
-        speed = Math.clamp(Math.min(speed * factor, speedInCrowd()), MIN_SPEED, HEADROOM);
+    private void recordSample(int sessions, Duration elapsed) {
+        double elapsedSeconds = elapsed.toNanos() / 1e9;
+        seconds += elapsedSeconds;
+        samples++;
+        churn += samples == 1 ? 0 : (Math.abs(sessions - lastSample) - churn) * SMOOTHING;
+        recentSessions += (sessions - recentSessions) * Math.max(SMOOTHING, 1.0 / samples);
+        lastSample = sessions;
+        // The normal load cannot be measured again beside a background query, so the last measurement stays valid.
+        if (!isBackgroundQueryRunning) {
+            normal.advance(elapsedSeconds);
+        }
+    }
+
+    /** Whether short statements come and go. A number that stays the same, such as that of one long report, is no queue. */
+    public boolean isApplicationNoticeable() {
+        return churn > NOTICEABLE_CHURN;
+    }
+
+    private double toleratedSessions() {
+        return TOLERATED_GROWTH * normal.shortSessions() + TOLERATED_SESSIONS;
+    }
+
+    private void moveSpeedTowards(double target, double elapsedSeconds) {
+        boolean isIdle = !isApplicationNoticeable() && recentSessions - waitingSessions < 1;
+        double highest = isIdle ? 1 : speed * Math.pow(FASTEST_RISE, Math.min(1, elapsedSeconds));
+        double next = Math.clamp(target, STRONGEST_CUT * speed, highest);
+        speed = Math.max(MIN_SPEED, Math.min(next, speedInCrowd()));
     }
 
     private double speedInCrowd() {
@@ -136,7 +161,7 @@ public final class SpeedController {
         double meanChurn = churn / (1 - Math.pow(1 - SMOOTHING, (double) samples));
         double constant = samples < SAMPLES_FOR_CHURN ? 0 : working - 2 * meanChurn * meanChurn;
         double excess = Math.max(working / CROWD, constant / CONSTANT_CROWD) - 1;
-        return excess > 0 ? 1 - (1 - MIN_SPEED) * excess : HEADROOM;
+        return excess > 0 ? 1 - (1 - MIN_SPEED) * excess : 1;
     }
 
     /** Records how many of the sampled sessions wait for a lock or for their client, and so are no part of a crowd. */
@@ -164,15 +189,18 @@ public final class SpeedController {
 
     /** Returns the share of the time, from {@link #MIN_SPEED} to 1, in which the job may work. */
     public double speed() {
-        return Math.min(1, speed);
+        return speed;
     }
 
-    /** Returns how long the job must pause after a chunk. The caller takes samples during the pause. */
+    /** Records a chunk, and returns how long the job must pause after it. The caller takes samples during the pause. */
     public Duration pauseAfter(Duration chunk) {
+        workedTime = workedTime.plus(chunk);
         Duration pause =
                 Duration.ofNanos((long) (Math.min(chunk.toNanos(), LONGEST_CHUNK.toNanos()) * (1 / speed() - 1)));
-        boolean isMeasurementDue =
-                !isBackgroundQueryRunning && isApplicationNoticeable() && seconds >= nextMeasurementSeconds;
+        boolean isMeasurementDue = workedTime.compareTo(SHORT_JOB) > 0
+                && !isBackgroundQueryRunning
+                && isApplicationNoticeable()
+                && seconds >= nextMeasurementSeconds;
         return isMeasurementDue && pause.compareTo(MEASURING_PAUSE) < 0 ? MEASURING_PAUSE : pause;
     }
 }

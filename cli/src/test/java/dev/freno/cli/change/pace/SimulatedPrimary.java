@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.DoubleUnaryOperator;
 import java.util.stream.DoubleStream;
 
@@ -62,9 +63,9 @@ final class SimulatedPrimary {
         private final double fixedSpeed;
         private Phase phase = Phase.WORKING;
         private double nextEvent = now + CHUNK_TIME;
-        private double chunkEnd;
+        private boolean isSampleDue;
         private double pauseEnd;
-        private double lastSample;
+        private double lastSample = now;
         double workedTime;
         double pausedTime;
 
@@ -80,28 +81,30 @@ final class SimulatedPrimary {
             if (phase == Phase.WORKING) {
                 phase = Phase.COMMITTING;
                 nextEvent = now + COMMIT_TIME;
+                takeSample(controller::recordSampleInChunk);
                 return;
             }
+            double nextSample = now + SAMPLE_INTERVAL;
             if (phase == Phase.COMMITTING) {
                 workedTime += CHUNK_TIME;
-                chunkEnd = now;
-                takeSample(CHUNK_TIME);
                 double pause = fixedSpeed > 0
                         ? CHUNK_TIME * (1 / fixedSpeed - 1)
                         : controller.pauseAfter(toDuration(CHUNK_TIME)).toNanos() / 1e9;
                 pausedTime += pause;
                 pauseEnd = now + pause;
-            } else {
-                takeSample(now - lastSample);
+                nextSample = now + SpeedController.SETTLING_TIME.toNanos() / 1e9;
+            } else if (isSampleDue) {
+                takeSample(controller::recordSampleInPause);
             }
+            isSampleDue = nextSample <= pauseEnd;
             phase = now < pauseEnd ? Phase.PAUSING : Phase.WORKING;
-            nextEvent = now < pauseEnd ? Math.min(pauseEnd, now + SAMPLE_INTERVAL) : now + CHUNK_TIME;
+            nextEvent = now < pauseEnd ? Math.min(pauseEnd, nextSample) : now + CHUNK_TIME;
         }
 
-        private void takeSample(double period) {
+        private void takeSample(BiConsumer<Integer, Duration> record) {
             int sessions = arrivalsOfRunning.size() + waitingSessions + (countsOtherJobs ? countWorkingJobs() : 0);
             controller.recordWaitingSessions(waitingSessions);
-            controller.recordSample(sessions, toDuration(period), toDuration(now - chunkEnd));
+            record.accept(sessions, toDuration(now - lastSample));
             lastSample = now;
         }
     }

@@ -37,11 +37,32 @@ class SpeedControllerTest {
     void steadyApplicationKeepsItsLatency(long seed) {
         double alone = twoCores(seed, _ -> 0.6).runFor(MINUTE).takeP95();
         SimulatedPrimary primary = twoCores(seed, _ -> 0.6);
+        primary.startControlledJob();
+
+        assertThat(primary.runFor(MINUTE).takeP95()).isLessThan(1.5 * alone);
+        assertThat(p95BesideFixedSpeed(twoCores(seed, _ -> 0.6), 1)).isGreaterThan(2.5 * alone);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5})
+    void jobUsesTheCapacityThatALightApplicationLeaves(long seed) {
+        double alone = twoCores(seed, _ -> 0.3).runFor(MINUTE).takeP95();
+        SimulatedPrimary primary = twoCores(seed, _ -> 0.3);
         Job job = primary.startControlledJob();
 
-        assertThat(primary.runFor(MINUTE).takeP95()).isLessThan(2 * alone);
-        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.14);
-        assertThat(p95BesideFixedSpeed(twoCores(seed, _ -> 0.6), 1)).isGreaterThan(2.5 * alone);
+        assertThat(primary.runFor(MINUTE).takeP95()).isLessThan(1.5 * alone);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.2);
+    }
+
+    /** Regression: one chance sample after another raised the speed, until the job ran as fast as a plain loop. */
+    @Test
+    void jobGivesWayFromItsStartAlthoughItsEffectIsSmallerThanTheNoise() {
+        for (long seed = 1; seed <= 50; seed++) {
+            SimulatedPrimary primary = twoCores(seed, _ -> 0.35);
+            Job job = primary.startControlledJob();
+            primary.runFor(8);
+            assertThat(job.shareOfTimeWorked()).as("seed %d", seed).isLessThan(0.5);
+        }
     }
 
     @ParameterizedTest
@@ -108,11 +129,11 @@ class SpeedControllerTest {
         Job job = primary.startControlledJob();
 
         primary.runFor(2 * HOUR - 5 * MINUTE);
-        assertThat(primary.runFor(10 * MINUTE).takeP95()).isLessThan(1.6 * aloneAtNoon);
-        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.14);
+        assertThat(primary.runFor(10 * MINUTE).takeP95()).isLessThan(1.4 * aloneAtNoon);
 
         primary.runFor(50 * MINUTE);
-        assertThat(primary.runFor(10 * MINUTE).takeP95()).isLessThan(1.7 * aloneInTheEvening);
+        assertThat(primary.runFor(10 * MINUTE).takeP95()).isLessThan(1.4 * aloneInTheEvening);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.2);
 
         primary.runFor(50 * MINUTE);
         primary.runFor(10 * MINUTE);
@@ -203,7 +224,7 @@ class SpeedControllerTest {
     @Test
     void crowdSlowsAJobFromItsFirstChunk() {
         SpeedController controller = new SpeedController();
-        controller.recordSample(60, CHUNK, Duration.ZERO);
+        controller.recordSampleInChunk(60, CHUNK);
         assertThat(controller.pauseAfter(CHUNK)).isEqualTo(CHUNK.multipliedBy(9));
         assertThat(controller.pauseAfter(Duration.ofHours(1))).isEqualTo(Duration.ofSeconds(45));
     }

@@ -333,6 +333,30 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(countRows("orders")).isEqualTo(1_000);
     }
 
+    /** Regression: the RETURN NEW for inserts was taken for a way to cancel a delete. */
+    @Test
+    void childrenFirstAcceptsACountingTriggerThatAlsoServesInserts() throws SQLException {
+        executeSql(
+                "CREATE TABLE tenants (id INT PRIMARY KEY)",
+                "CREATE TABLE orders (tenant INT REFERENCES tenants ON DELETE CASCADE)",
+                "CREATE TABLE counters AS SELECT 1000 AS n",
+                "INSERT INTO tenants VALUES (1)",
+                "INSERT INTO orders SELECT 1 FROM numbers",
+                """
+                CREATE FUNCTION keep_count() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+                  IF TG_OP = 'DELETE' THEN UPDATE counters SET n = n - 1; RETURN OLD; END IF;
+                  UPDATE counters SET n = n + 1; RETURN NEW;
+                END $$""",
+                "CREATE TRIGGER keep_count BEFORE INSERT OR DELETE ON orders FOR EACH ROW EXECUTE FUNCTION keep_count()");
+
+        try (ChangeJob job = createChildrenFirstJob("tenants", "true")) {
+            runToEnd(job);
+        }
+
+        assertThat(List.of(countRows("tenants"), countRows("orders"), countRows("counters WHERE n = 0")))
+                .containsExactly(0L, 0L, 1L);
+    }
+
     /**
      * Regression: the counter was updated by a function that the trigger calls. The tenant stopped matching after half
      * of its orders were deleted.

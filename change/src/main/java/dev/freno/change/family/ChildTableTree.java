@@ -9,6 +9,7 @@ import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlTokenizer;
 import dev.freno.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A table that {@code --children-first} deletes from, with the tables whose foreign keys refer to it. Foreign keys with
@@ -33,20 +35,22 @@ public record ChildTableTree(
         String table, String name, String fromClause, String lockClause, List<ChildReference> childReferences) {
     private static final String REFUSAL_PREFIX = "--children-first is not possible: ";
 
-    /**
-     * Selects a table's kind, the account's privileges, and any policy, rule or trigger that can cancel a delete. A
-     * {@code BEFORE DELETE} row trigger ({@code tgtype} 11) does that by returning NULL or NEW.
-     */
+    /** Selects a table's kind, the account's privileges, and any policy or rule that can cancel a delete. */
     private static final String POSTGRESQL_TABLE_QUERY = """
             SELECT relkind, relhassubclass, has_any_column_privilege(c.oid, 'UPDATE') AS can_lock,
               has_table_privilege(c.oid, 'DELETE') AND has_table_privilege(c.oid, 'SELECT') AS can_delete,
               quote_ident(current_user) AS account, row_security_active(c.oid) AS has_policies,
-              (SELECT min('the trigger ' || tgname) FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
-                WHERE tgrelid IN (SELECT c.oid UNION SELECT relid::oid FROM pg_partition_tree(c.oid))
-                  AND tgenabled <> 'D' AND tgtype & 11 = 11 AND prosrc ~* 'return\\s+(null|new)') AS trigger,
               (SELECT min('the rule ' || rulename) FROM pg_rewrite
                 WHERE ev_class = c.oid AND ev_type = '4' AND is_instead) AS rule
             FROM pg_class c WHERE oid = to_regclass(?)""";
+
+    /** Selects the {@code BEFORE DELETE} row triggers ({@code tgtype} 11) that return NULL or NEW, which cancels a delete. */
+    private static final String POSTGRESQL_TRIGGER_QUERY = """
+            SELECT tgname, lanname, prosrc
+            FROM pg_class c, pg_trigger JOIN pg_proc p ON p.oid = tgfoid JOIN pg_language l ON l.oid = prolang
+            WHERE c.oid = to_regclass(?) AND tgrelid IN (SELECT c.oid UNION SELECT relid::oid FROM pg_partition_tree(c.oid))
+              AND tgenabled <> 'D' AND tgtype & 11 = 11 AND prosrc ~* 'return\\s+(null|new)'
+            ORDER BY tgname""";
 
     /**
      * A foreign key from a child table to this table.
@@ -218,9 +222,7 @@ public record ChildTableTree(
             }
             String deleteBlocker = "t".equals(properties.get("has_policies"))
                     ? "row level security"
-                    : properties.getOrDefault("trigger", "").isEmpty()
-                            ? properties.getOrDefault("rule", "")
-                            : properties.getOrDefault("trigger", "");
+                    : findCancellingTrigger(table).orElse(properties.getOrDefault("rule", ""));
             if (!deleteBlocker.isEmpty()) {
                 throw new RefusedException(
                         Reason.CHILDREN_FIRST_IMPOSSIBLE,
@@ -241,6 +243,17 @@ public record ChildTableTree(
             String lockClause = "t".equals(properties.get("can_lock")) ? " FOR UPDATE" : "";
             return new ChildTableTree(
                     table, table, isPartitioned ? table : "ONLY " + table, lockClause, childReferences);
+        }
+
+        private Optional<String> findCancellingTrigger(String table) throws SQLException {
+            for (Map<String, String> trigger : Sql.queryRows(connection, POSTGRESQL_TRIGGER_QUERY, table)) {
+                if (!"plpgsql".equals(trigger.get("lanname"))
+                        || DeleteTriggerBody.canCancelDelete(
+                                SqlTokenizer.of(connection), trigger.getOrDefault("prosrc", ""))) {
+                    return Optional.of("the trigger " + trigger.get("tgname"));
+                }
+            }
+            return Optional.empty();
         }
     }
 }

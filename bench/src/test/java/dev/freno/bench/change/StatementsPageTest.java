@@ -205,7 +205,7 @@ class StatementsPageTest {
                         "Values that earlier chunks have changed",
                         """
                         The statement computes new values from rows that the job itself changes, directly or through a view, a function or
-                        a trigger. Later chunks would read the results of earlier ones.
+                        a trigger, or it copies rows within one table. Later chunks would read the results of earlier ones.
 
                         **Instead:** write the new values into another table first, and join that table.
                         """,

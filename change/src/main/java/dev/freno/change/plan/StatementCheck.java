@@ -208,7 +208,7 @@ final class StatementCheck {
         for (SqlStatement.Insert insert : scopes.root.descendants(SqlStatement.Insert.class)) {
             if (hasRowsOfChunkedTable(scopes, insert.target())) {
                 throw refusal(
-                        Reason.CHANGES_ROW_TWICE,
+                        Reason.READS_OWN_WRITES,
                         sql,
                         "this would copy the new rows of " + table + " again. Use another table first");
             }

@@ -7,6 +7,7 @@ import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Name;
 import dev.freno.change.syntax.Node;
 import dev.freno.change.syntax.Query;
+import dev.freno.change.syntax.QueryBody;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlStatement.Assignment;
@@ -46,7 +47,9 @@ record HelperTable(String name, List<String> create, String change, String cavea
                 ? ofUpdate(connection, dialect, update, name, "")
                 : parsed instanceof SqlStatement.Delete delete && statement.isPostgres()
                         ? ofDelete(delete, name)
-                        : null;
+                        : parsed instanceof SqlStatement.Insert insert
+                                ? ofInsert(connection, dialect, insert, name)
+                                : null;
         return helper == null ? List.of() : List.of(helper);
     }
 
@@ -195,6 +198,56 @@ record HelperTable(String name, List<String> create, String change, String cavea
                         + " is created. A row that others update afterwards stays.");
     }
 
+    /**
+     * Divides a copy within one table, such as that of a role's permissions to another role. The helper table gets the
+     * original rows, so that the select list stays as it is, and its constants take the types of their columns.
+     */
+    private static @Nullable HelperTable ofInsert(
+            Connection connection, Dialect dialect, SqlStatement.Insert insert, String name) throws SQLException {
+        SqlTemplate sql = insert.span().source();
+        if (!(insert.source().body() instanceof QueryBody.Select select)
+                || insert.source().with() != null
+                || !sql.chunkPlaceholderIndexes().isEmpty()
+                || !copiesWithinOneTable(insert)
+                || !(select.from().get(0) instanceof Table source)
+                || select.items().isEmpty()
+                || select.items().stream()
+                        .anyMatch(item -> !item.value().subqueries().isEmpty())) {
+            return null;
+        }
+        List<String> key =
+                UniqueKeyFinder.findColumns(connection, dialect, source.name().text());
+        if (key.isEmpty()) {
+            return null;
+        }
+        String primaryKey = "PRIMARY KEY (" + String.join(", ", key) + ")";
+        TableSource.Alias alias = source.alias();
+        Name written = alias == null ? source.name() : alias.name();
+        String row =
+                sql.textOfTokenRange(written.span().end() - 1, written.span().end());
+        return new HelperTable(
+                name,
+                createWithKey(sql.isPostgres(), name, primaryKey, " AS SELECT *" + fromAndWhere(select)),
+                sql.replaceTokens(source.span().start(), select.whereClause().end(), name + " " + row),
+                "The rows to copy are read when " + name + " is created, so the copies lack later changes.");
+    }
+
+    /** Whether a statement is an {@code INSERT … SELECT} that has its own target, and nothing else, after {@code FROM}. */
+    static boolean copiesWithinOneTable(SqlStatement statement) {
+        return statement instanceof SqlStatement.Insert insert
+                && insert.source().body() instanceof QueryBody.Select select
+                && select.from().size() == 1
+                && select.from().get(0) instanceof Table source
+                && source.name().parts().equals(insert.target().name().parts());
+    }
+
+    private static List<String> createWithKey(boolean isPostgres, String name, String primaryKey, String query) {
+        return isPostgres
+                ? List.of(
+                        "CREATE TABLE " + name + query, "ALTER TABLE " + name + " ADD " + primaryKey, "ANALYZE " + name)
+                : List.of("CREATE TABLE " + name + " (" + primaryKey + ")" + query);
+    }
+
     private static @Nullable HelperTable ofUpdate(
             Connection connection, Dialect dialect, SqlStatement.Update update, String name, String with)
             throws SQLException {
@@ -234,12 +287,7 @@ record HelperTable(String name, List<String> create, String change, String cavea
                 ? null
                 : new HelperTable(
                         name,
-                        isPostgres
-                                ? List.of(
-                                        "CREATE TABLE " + name + query,
-                                        "ALTER TABLE " + name + " ADD " + primaryKey,
-                                        "ANALYZE " + name)
-                                : List.of("CREATE TABLE " + name + " (" + primaryKey + ")" + query),
+                        createWithKey(isPostgres, name, primaryKey, query),
                         "UPDATE " + target.text() + (isPostgres ? set + " FROM " + name : ", " + name + set) + " WHERE "
                                 + String.join(" AND ", join),
                         "The new values are computed when " + name + " is created, and overwrite what others write to"

@@ -251,7 +251,12 @@ final class ScriptPlanner {
         if (isAdvice && (jobs.isEmpty() || !pendingSettings.isEmpty())) {
             LoopAdvice.requireSimpleStatements(connection(), statements, start);
         }
-        currentStatement = end - start == 1 ? start : -1;
+        // A copy within one table is refused whatever follows it, so the advice can replace that statement alone.
+        currentStatement = end - start == 1
+                        || HelperTable.copiesWithinOneTable(
+                                statements.get(start).tree())
+                ? start
+                : -1;
         CopyAndDelete pair = end - start == 2
                 ? CopyAndDelete.of(statements.get(start), statements.get(start + 1))
                 : CopyAndDelete.ofPartsOf(statements.get(start));

@@ -510,6 +510,20 @@ abstract class ScriptContract {
                 .hasMessageNotContaining("Step 1");
     }
 
+    /** Regression: the refusal had no command, although such copies are common, as of one role's rights to another. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO orders SELECT id + 1000, 77, orders.total, NULL FROM orders WHERE customer < 30",
+                "INSERT INTO orders (id, customer) SELECT o.id + 100, 77 FROM orders o"
+                        + " WHERE NOT EXISTS (SELECT 1 FROM orders x WHERE x.id = o.id + 100)",
+                "INSERT INTO orders (id, customer) SELECT id + 1000, 77 FROM orders WHERE customer < 30;"
+                        + " DELETE FROM orders WHERE customer < 30",
+            })
+    void copyWithinOneTableGetsStepsWithAHelperTable(String script) throws SQLException {
+        assertStepsWork(script, script.split(";", -1));
+    }
+
     @Test
     void updateFromOtherRowsOfItsTableGetsStepsWithAHelperTable() throws SQLException {
         String numbers = "(SELECT id, ROW_NUMBER() OVER (ORDER BY total, id) AS n FROM orders) x";

@@ -191,7 +191,8 @@ final class UnchunkableClauseCheck {
             String effect = InsertOrderCheck.findEffectOfOrder(connection, dialect, insert, addsUp);
             if (!effect.isEmpty()) {
                 throw refusal("ORDER BY would sort only within each chunk, but the order " + effect
-                        + ". If the order does not matter, remove it. Otherwise, run the statement with psql or mysql");
+                        + ". If the order does not matter, remove it. If the order of the table's key will do, sort by that key."
+                        + " Otherwise, run the statement with psql or mysql");
             }
         }
     }

@@ -306,6 +306,25 @@ interface ChildRowsContract {
         }
     }
 
+    /** Regression: the warning recommended --children-first, which leaves such rows to the server, too. */
+    @Test
+    default void childrenFirstIsNotRecommendedForRowsThatAreOnlySetToNull() throws SQLException {
+        ConcurrentWritesFixture db = database();
+        db.executeSql(
+                "CREATE TABLE authors (id INT PRIMARY KEY)",
+                "CREATE TABLE posts (id INT PRIMARY KEY, author INT,"
+                        + " FOREIGN KEY (author) REFERENCES authors (id) ON DELETE SET NULL)",
+                "INSERT INTO authors VALUES (1)",
+                "INSERT INTO posts SELECT n, 1 FROM numbers",
+                "INSERT INTO posts SELECT n + 1000, 1 FROM numbers");
+
+        db.createJob(new ChangeTask.Delete("authors", "id = 1", null)).runNextStep();
+
+        assertThat(db.notices)
+                .anyMatch(line -> line.startsWith("Warning: deleting one row of authors"))
+                .noneMatch(line -> line.contains("--children-first"));
+    }
+
     /** Regression: only direct replies were counted, so there was no warning about a cascade to all 1,000 rows. */
     @Test
     default void cascadeWithinOneTableIsReportedAsAMinimumRowCount() throws SQLException {

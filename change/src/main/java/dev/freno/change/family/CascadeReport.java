@@ -145,9 +145,12 @@ public final class CascadeReport {
         long largest = cascadeCounts.stream()
                 .mapToLong(ChildRowCount::maxRowsPerParent)
                 .sum();
-        String advice = isChildrenFirst || chains.stream().anyMatch(CascadeReport::isCycle)
-                ? ""
-                : " --children-first deletes child rows in chunks.";
+        boolean onlyUpdatesChildren =
+                chains.stream().allMatch(chain -> chain.get(chain.size() - 1).onDelete() == ReferentialAction.SET_NULL);
+        String advice =
+                isChildrenFirst || onlyUpdatesChildren || chains.stream().anyMatch(CascadeReport::isCycle)
+                        ? ""
+                        : " --children-first deletes child rows in chunks.";
         if (largest > TYPICAL_CHUNK_ROWS) {
             boolean isCut =
                     !undercounted.isEmpty() || cascadeCounts.stream().anyMatch(ChildRowCount::hasReachedCountLimit);

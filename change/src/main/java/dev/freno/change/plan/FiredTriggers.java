@@ -109,8 +109,9 @@ public record FiredTriggers(
     public List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (!unknown.isEmpty()) {
-            notes.add("freno cannot tell what these triggers do, which see the changes of earlier chunks: "
-                    + String.join(", ", unknown) + ".");
+            notes.add(
+                    "freno cannot tell what these triggers do: " + String.join(", ", unknown)
+                            + ". They see the changes of earlier chunks, which is harmless if they only use their own row, as audit triggers do.");
         }
         if (!dependOnChunks.isEmpty()) {
             notes.add("These triggers run once for each chunk, or read rows that the job changes, so they can compute"

@@ -229,7 +229,7 @@ class ServeDatabaseIT {
                         "grant replica monitor, replication master admin on *.* to watcher@'%'");
         lab.repairAllServers();
         String url = "mysql://watcher@" + lab.primary().address() + "/shop";
-        try (FrenoProcess init = freno("config", "init", "--database", url, "found.json")) {
+        try (FrenoProcess init = freno("config", "init", "--database", url, "--forget-after=10m", "found.json")) {
             assertThat(init.awaitExit()).as(init.err()).isZero();
             assertThat(init.out())
                     .contains(
@@ -238,7 +238,7 @@ class ServeDatabaseIT {
                             lab.replica(0).address(),
                             lab.replica(1).address());
             assertThat(Files.readString(directory.resolve("found.json")))
-                    .contains("ReplicationSettings", lab.primary().address())
+                    .contains("ReplicationSettings", lab.primary().address(), "\"ForgetAfterSeconds\": 600")
                     .doesNotContain(PASSWORD);
             ConfigResult result = ConfigLoader.load(
                     ConfigSources.singleFile(directory.resolve("found.json")).withStateDirectory(directory),
@@ -313,5 +313,9 @@ class ServeDatabaseIT {
         assertThat(CommandNode.runWithoutServer("serve", "--database", "mysql://a@127.0.0.1:1/b", "--config", "f")
                         .err())
                 .contains("--config: not with --database");
+        assertThat(CommandNode.runWithoutServer(
+                                "serve", "--database", "mysql://a@127.0.0.1:1/b", "--replica=db2", "--forget-after=10m")
+                        .err())
+                .contains("--forget-after: not with --replica");
     }
 }

@@ -41,7 +41,9 @@ class QuickChangeOracleIT {
     static void runEachKind(BulkJobFuzzer oracle) throws SQLException {
         List<JobTally> tallies = new ArrayList<>();
         for (TestJobKind kind : TestJobKind.values()) {
-            tallies.add(oracle.runGeneratedJobs(kind, LongStream.rangeClosed(1, JOBS_PER_KIND)));
+            // A job that is stopped from outside runs in real time, for some seconds.
+            int jobs = kind == TestJobKind.OUTSIDE_STOP ? 1 : JOBS_PER_KIND;
+            tallies.add(oracle.runGeneratedJobs(kind, LongStream.rangeClosed(1, jobs)));
         }
         assertThat(tallies).flatMap(JobTally::violationLogs).isEmpty();
         assertThat(tallies)

@@ -1,0 +1,103 @@
+package dev.freno.bench.change;
+
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.cli.change.ChangeRun;
+import dev.freno.cli.change.ChangeSettings;
+import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.terminal.Terminal;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** One run of the real {@code freno change}, with its timers and its status in {@code freno_jobs}, on a thread of this process. */
+final class BackgroundChangeRun implements AutoCloseable {
+    static final Duration LIMIT = Duration.ofMinutes(1);
+
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final ChangeRun run;
+    private final CompletableFuture<String> result;
+
+    /** @param maxRate the value of {@code --max-rate}; null for none */
+    BackgroundChangeRun(String url, List<String> statements, @Nullable Long maxRate) {
+        ChangeSettings settings = new ChangeSettings(
+                new ChangeTask.Statements(null, statements),
+                "",
+                new ChangeSettings.ThrottleOptions(
+                        null, "", "change", Duration.ofSeconds(1), List.of(), true, List.of(), null),
+                new ChangeSettings.TimingOptions(
+                        Duration.ofMillis(50), Duration.ofMillis(500), null, false, false, false, maxRate, false));
+        Terminal terminal =
+                new Terminal(new PrintStream(output, true, StandardCharsets.UTF_8), false, false, Optional::empty);
+        run = new ChangeRun(
+                settings, DatabaseUrl.parse(url), Duration.ZERO, false, ChangeRun.OutputSettings.toTerminal(terminal));
+        result = CompletableFuture.supplyAsync(
+                this::runToEnd, Thread.ofPlatform().daemon()::start);
+    }
+
+    private String runToEnd() {
+        try {
+            run.logIn();
+            run.run();
+        } catch (IOException failed) {
+            // The result contains the message.
+        }
+        return run.resultAsJson();
+    }
+
+    String output() {
+        return output.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Returns the id that the job has printed; empty until then. */
+    String jobId() {
+        return findFirstGroup("id is (\\w+)\\.", output());
+    }
+
+    boolean hasEnded() {
+        return result.isDone();
+    }
+
+    /** Waits for the end of the run, and returns the line that {@code --json} would print. */
+    String awaitResult() {
+        try {
+            return result.copy().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+        } catch (CompletionException failed) {
+            throw BulkJobGuarantee.TRUE_REPORT.newViolation(
+                    failed.getCause() instanceof TimeoutException ? "never ends" : "crashed",
+                    failed.getCause() + "\n" + output());
+        }
+    }
+
+    /** Waits for the end of the run, and returns its {@code StoppedBy}; empty if the job is finished. */
+    String awaitStopCause() {
+        return findFirstGroup("\"StoppedBy\":\"([^\"]+)\"", awaitResult());
+    }
+
+    private static String findFirstGroup(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .findFirst()
+                .orElse("");
+    }
+
+    @Override
+    public void close() {
+        run.stop();
+        result.copy()
+                .exceptionally(_ -> "")
+                .completeOnTimeout("", LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+    }
+}

@@ -81,6 +81,18 @@ abstract class JobsCommandContract extends ChangeRunContract {
         assertThat(runJobsCommand("job", 1, "stop", "000000")).contains("sees no job 000000");
     }
 
+    /** Regression: the job was listed as "runs" for as long as the row stayed locked. */
+    @Test
+    void jobThatHasOnlyALockedRowLeftIsListedAsWaiting(@TempDir Path directory) throws SQLException {
+        execute("begin");
+        execute("update orders set total = 0 where id = 1");
+        try (FrenoProcess job = startChangeCommand(directory, INCREMENT)) {
+            awaitListing("waits for a lock");
+            execute("rollback");
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+        }
+    }
+
     @Test
     void documentedSqlStopsAJobDuringItsKeySearch(@TempDir Path directory) throws SQLException, IOException {
         String page = Files.readString(FrenoProcess.PROJECT.resolve("docs/jobs.md"));

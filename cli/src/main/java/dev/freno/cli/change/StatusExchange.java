@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A run's side of {@code freno jobs}: reads the stop request for the run from {@code freno_jobs}, and writes the run's status
  * there. A {@link StatusPoller} decides when, and on which connection.
  *
- * <p>One thread at a time may use a connection through this class. Any thread may call {@link #onJobReady}.
+ * <p>One thread at a time may use a connection through this class. Any thread may call the methods that begin with {@code on}.
  */
 final class StatusExchange {
     /** The status is written this often, as a sign of life. */
@@ -29,6 +29,9 @@ final class StatusExchange {
 
     /** A wait is reported once it has lasted this long. */
     private static final Duration REPORTED_HOLD = Duration.ofSeconds(1);
+
+    /** After a single lock timeout, a job usually goes on with other rows. */
+    private static final int REPORTED_LOCK_TIMEOUTS = 2;
 
     private final JobIdentity job;
     private final String account;
@@ -38,6 +41,7 @@ final class StatusExchange {
 
     private volatile @Nullable JobRegistry registry;
     private final AtomicInteger plannedJobs = new AtomicInteger();
+    private final AtomicInteger lockTimeoutsInARow = new AtomicInteger();
     private int plannedJobsAtTableSearch = -1;
     private volatile String checkpoint = "";
     private volatile String placeInScript = "";
@@ -65,6 +69,14 @@ final class StatusExchange {
         checkpoint = checkpointName;
         placeInScript = place;
         plannedJobs.incrementAndGet();
+    }
+
+    void onLockTimeout() {
+        lockTimeoutsInARow.incrementAndGet();
+    }
+
+    void onChunkCommitted() {
+        lockTimeoutsInARow.set(0);
     }
 
     boolean hasTable() {
@@ -121,7 +133,10 @@ final class StatusExchange {
     /** Writes the status of the running job if its state has changed, or if the last one is some seconds old. */
     void writeStatusIfDue(Connection connection) throws SQLException {
         Answer refusal = run.view().lastRefusalIfThrottledLong(REPORTED_HOLD);
-        State state = refusal == null ? State.RUNNING : State.WAITING;
+        String obstacle = refusal != null
+                ? WaitReasons.nameObstacle(refusal)
+                : lockTimeoutsInARow.get() >= REPORTED_LOCK_TIMEOUTS ? "a lock" : "";
+        State state = obstacle.isEmpty() ? State.RUNNING : State.WAITING;
         JobStatus before = written;
         long nowNanos = System.nanoTime();
         if (before == null || before.state() != state) {
@@ -129,7 +144,7 @@ final class StatusExchange {
         }
         JobStatus status = buildStatus(
                 state,
-                refusal == null ? placeInScript : "for " + WaitReasons.nameObstacle(refusal),
+                obstacle.isEmpty() ? placeInScript : "for " + obstacle,
                 Duration.ofNanos(nowNanos - stateBeganNanos));
         boolean isDue = before == null
                 || before.state() != state

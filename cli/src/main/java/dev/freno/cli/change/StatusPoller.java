@@ -91,6 +91,14 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         dueNanos = System.nanoTime();
     }
 
+    void onLockTimeout() {
+        exchange.onLockTimeout();
+    }
+
+    void onChunkCommitted() {
+        exchange.onChunkCommitted();
+    }
+
     void onRunFinished() {
         isFinished = true;
     }

@@ -77,6 +77,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private void onChunkDone(ChangeJob job, ChangeSettings change, StepResult.ChunkDone done)
             throws SQLException, InterruptedException {
         run.sessions().onChunkSucceeded();
+        status.onChunkCommitted();
         view.onChunkCommitted(done);
         view.onKeysTouched(job.describeTouchedKeys());
         if (!change.timing().vacuums()) {
@@ -107,9 +108,14 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     public void pauseBeforeRetry(SqlFailure failure, Duration pause, boolean isWarningDue)
             throws SQLException, InterruptedException {
         run.sessions().onChunkFailed(failure);
+        if (failure.isLockTimeout()) {
+            status.onLockTimeout();
+        }
         run.stop().runInterruptibly(() -> {
             if (isWarningDue) {
-                view.printLine("retrying a chunk: " + failure.message());
+                // PostgreSQL adds lines on the place of the error in freno's own SQL.
+                view.printLine("retrying a chunk: "
+                        + failure.message().lines().findFirst().orElse(""));
             }
             Thread.sleep(pause);
         });

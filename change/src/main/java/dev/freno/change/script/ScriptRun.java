@@ -121,7 +121,8 @@ public final class ScriptRun {
                         Reason.TOO_MANY_ROWS,
                         String.format(
                                 Locale.ROOT,
-                                "more rows match than --at-most %,d allows, so %s:\n  %s",
+                                "more rows match than --at-most %,d allows, so %s:\n  %s"
+                                        + "\nTo count the rows, replace --at-most with --dry-run.",
                                 limit,
                                 startedJobs == 0 ? "nothing was changed" : "the script stops before this statement",
                                 job.sql()));

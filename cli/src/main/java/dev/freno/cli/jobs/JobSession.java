@@ -45,6 +45,11 @@ record JobSession(long number, String jobId, String account, String host, String
                   AND (state IS DISTINCT FROM 'idle' OR state_change > clock_timestamp() - interval '2 s'))
             ORDER BY state_change""";
 
+    /** A pooler may have given the backend to another client since it was listed, even to this command. */
+    private static final String POSTGRES_TERMINATE = """
+            SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+            WHERE pid = ? AND pid <> pg_backend_pid() AND (application_name = ? OR strpos(query, ?) > 0)""";
+
     private static final String MYSQL_SESSIONS = """
             SELECT id AS number, user AS account, SUBSTRING_INDEX(host, ':', 1) AS host, LEFT(info, 1000) AS query
             FROM information_schema.processlist WHERE db = DATABASE() AND id <> CONNECTION_ID()""";
@@ -130,11 +135,12 @@ record JobSession(long number, String jobId, String account, String host, String
     /** Ends the session, unless it has ended by itself. The server decides whether the account may. */
     void terminate(Connection connection) throws SQLException {
         try {
-            Sql.execute(
-                    connection,
-                    Dialect.of(connection) instanceof PostgreSqlDialect
-                            ? "SELECT pg_terminate_backend(" + number + ")"
-                            : "KILL CONNECTION " + number);
+            if (Dialect.of(connection) instanceof PostgreSqlDialect) {
+                String name = JobIdentity.SESSION_NAME + " " + jobId;
+                Sql.queryRows(connection, POSTGRES_TERMINATE, number, name, "/* " + name + " */ ");
+            } else {
+                Sql.execute(connection, "KILL CONNECTION " + number);
+            }
         } catch (SQLException failed) {
             if (failed.getErrorCode() != NO_SUCH_THREAD_IN_MYSQL) {
                 throw failed;

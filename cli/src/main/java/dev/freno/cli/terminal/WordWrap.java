@@ -8,12 +8,13 @@ import java.util.regex.Pattern;
  * Breaks the lines of a message between words, because a terminal would break them at any character.
  *
  * <p>Messages contain SQL and commands that people paste, so no break may change what those do. Text in quotes and SQL
- * comments stay on one line. An indented command of freno is continued with backslashes, so that the shell passes the same
+ * comments stay on one line. A command of freno is continued with backslashes, so that the shell passes the same
  * arguments, and the job has the same checkpoint, whatever the terminal's width was.
  */
 public final class WordWrap {
-    /** The start of an indented command, such as {@code ./freno change}. */
-    private static final Pattern COMMAND = Pattern.compile(" +(?:sudo )?\\S*freno [a-z]");
+    /** The start of an indented command of freno, or of the command that a refusal suggests. */
+    private static final Pattern COMMAND =
+            Pattern.compile(" +(?:sudo )?\\S*freno [a-z]| *\\S+ change (?!--help)[-\"']");
 
     /** An apostrophe, as in "job's" or "jobs' ", which begins no string. */
     private static final String APOSTROPHE = "(?<=[A-Za-z]{2})'[st]\\b|(?<=[a-z]s)'(?=[ .,])";

@@ -37,9 +37,10 @@ class WordWrapTest {
         }
     }
 
-    @Test
-    void shellReadsTheSameArgumentsFromABrokenCommand() throws IOException {
-        String command = "  freno change --database shop \"DELETE FROM t WHERE a = 'b  c d'\n AND e = 1\""
+    @ParameterizedTest
+    @ValueSource(strings = {"", "  "})
+    void shellReadsTheSameArgumentsFromABrokenCommand(String indent) throws IOException {
+        String command = indent + "freno change --database shop \"DELETE FROM t WHERE a = 'b  c d'\n AND e = 1\""
                 + " 'UPDATE `t` SET a = '\\''b c d'\\'' WHERE true' --dry-run";
         for (int columns = 20; columns < 60; columns += 3) {
             String wrapped = WordWrap.wrap(command, columns);

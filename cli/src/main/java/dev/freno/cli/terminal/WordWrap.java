@@ -16,6 +16,8 @@ public final class WordWrap {
     private static final Pattern COMMAND =
             Pattern.compile(" +(?:sudo )?\\S*freno [a-z]| *\\S+ change (?!--help)[-\"']");
 
+    private static final Pattern HERE_DOCUMENT = Pattern.compile("<<'([^']+)'\n\\z");
+
     /** An apostrophe, as in "job's" or "jobs' ", which begins no string. */
     private static final String APOSTROPHE = "(?<=[A-Za-z]{2})'[st]\\b|(?<=[a-z]s)'(?=[ .,])";
 
@@ -45,7 +47,9 @@ public final class WordWrap {
         WordWrap output = new WordWrap(text, columns);
         while (output.position < text.length()) {
             if (output.isAtCommand()) {
+                int start = output.position;
                 output.copyCommand();
+                output.copyHereDocument(text.substring(start, output.position));
             } else {
                 output.copyLinesBeforeNextCommand();
             }
@@ -142,6 +146,17 @@ public final class WordWrap {
                 // The shell removes a backslash and the line break after it, except within single quotes.
                 breakLine(quote == '\'' ? "'\\" : "\\", quote == ' ' ? "    " : quote == '\'' ? "'" : "");
             }
+        }
+    }
+
+    /** A script on standard input is copied unchanged, because the name of its checkpoint is derived from its text. */
+    private void copyHereDocument(String command) {
+        Matcher marker = HERE_DOCUMENT.matcher(command);
+        if (marker.find()) {
+            int lastLine = (text + "\n").indexOf("\n" + marker.group(1) + "\n", position);
+            int end = lastLine < 0 ? text.length() : lastLine + 1;
+            wrapped.append(text, position, end);
+            position = end;
         }
     }
 

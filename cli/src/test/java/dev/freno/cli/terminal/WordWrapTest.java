@@ -50,6 +50,13 @@ class WordWrapTest {
         }
     }
 
+    @Test
+    void scriptOnStandardInputIsNotBroken() {
+        String command = "freno change --file - <<'SQL'\nDELETE FROM orders WHERE total < 35 AND id > 1000;\nSQL\n";
+        assertThat(WordWrap.wrap(command + "The sentence after it is broken as usual.", 35))
+                .isEqualTo(command + "The sentence after it is broken as\nusual.");
+    }
+
     private static String readArguments(String command) throws IOException {
         Process shell = new ProcessBuilder("/bin/sh", "-c", "freno() { printf '[%s]' \"$@\"; }\n" + command).start();
         return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

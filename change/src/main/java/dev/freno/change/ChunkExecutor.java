@@ -342,8 +342,7 @@ final class ChunkExecutor {
     }
 
     /** Returns the number of rows that this run has to change, or null if not all matching rows have been found. */
-    @Nullable
-    Long matchingRowCount() {
+    @Nullable Long matchingRowCount() {
         PostponedRows postponed = checkpoint.postponed();
         if (postponed.areLastRows()) {
             return (long) postponed.keys().size();
@@ -363,8 +362,7 @@ final class ChunkExecutor {
         return checkpoint.position().finished() ? "" : chunker.strategyMessageForUser(checkpoint.position());
     }
 
-    @Nullable
-    ChunkRows remainingRows() {
+    @Nullable ChunkRows remainingRows() {
         ChunkRows ahead = chunker.remainingRows(checkpoint.position());
         if (ahead == null || checkpoint.postponed().isEmpty()) {
             return ahead;

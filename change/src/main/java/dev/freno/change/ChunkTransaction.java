@@ -75,8 +75,7 @@ final class ChunkTransaction {
     }
 
     /** Returns the rows that the transaction has to examine; null if none of the candidates matches. */
-    @Nullable
-    ChunkRows narrow(ChunkRows candidates) throws SQLException {
+    @Nullable ChunkRows narrow(ChunkRows candidates) throws SQLException {
         return filter.narrow(candidates, needsRepeatableRead);
     }
 

@@ -66,8 +66,7 @@ final class SimulatedCluster {
      * The server that stays down for maintenance, excluded by {@code skip-host}, after all other incidents are
      * repaired; null if there is none.
      */
-    @Nullable
-    SimulatedServer underMaintenance;
+    @Nullable SimulatedServer underMaintenance;
 
     /** Whether all simulated incidents have been repaired. */
     boolean isRepaired = true;
@@ -291,8 +290,7 @@ final class SimulatedCluster {
     }
 
     /** Returns the server of the master-master pair that is not the primary; null if there is no such pair. */
-    @Nullable
-    SimulatedServer passiveCoPrimary() {
+    @Nullable SimulatedServer passiveCoPrimary() {
         return hasMasterMasterPair ? servers.get(primary == servers.getFirst() ? 1 : 0) : null;
     }
 

@@ -107,15 +107,13 @@ final class SimulatedFrenoNode implements AutoCloseable {
         final RunningStores running;
 
         /** Completes when the probe results arrive that a pending check is waiting for; null if no check is pending. */
-        @Nullable
-        CompletableFuture<Void> awaitedReadings;
+        @Nullable CompletableFuture<Void> awaitedReadings;
 
         /**
          * The store's state at the simulation's last refused check, kept to avoid repeating the check while the state
          * is unchanged; null if the last check was not refused.
          */
-        @Nullable
-        StoreState refusedState;
+        @Nullable StoreState refusedState;
 
         boolean wasLeading;
 
@@ -274,8 +272,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
      * Sends a check like {@link #check}. To save time, returns null instead if the previous check was refused and the
      * store's state is unchanged, because that check would be refused again.
      */
-    @Nullable
-    CheckVerdict checkUnlessRefusalIsCached() {
+    @Nullable CheckVerdict checkUnlessRefusalIsCached() {
         LiveStore served = process.stores.findStore(key);
         StoreState state = served == null ? null : served.state();
         if (state != null && state.equals(process.refusedState) && isLeading == process.wasLeading) {
@@ -288,8 +285,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
     }
 
     /** Returns freno's answer to a check at this instant; null while the check waits for newer readings. */
-    @Nullable
-    CheckVerdict check() {
+    @Nullable CheckVerdict check() {
         if (process.awaitedReadings == null && process.checker.needsNewReadings(request)) {
             process.awaitedReadings = process.checker.awaitNewReadings(request).toCompletableFuture();
         }

@@ -62,8 +62,7 @@ final class SimulatedServer {
      * The MariaDB replication domain in which this server, as a writable relay, writes its own heartbeat; null if it
      * writes none.
      */
-    @Nullable
-    String heartbeatDomain;
+    @Nullable String heartbeatDomain;
 
     // The fields below hold the server's transactions.
 
@@ -83,22 +82,18 @@ final class SimulatedServer {
      */
     int verifiedPrefix;
     /** The server's parsed GTID position, cached because probes are more frequent than writes; null after a write. */
-    @Nullable
-    ReplicationPosition cachedPosition;
+    @Nullable ReplicationPosition cachedPosition;
 
     private BitSet executed = new BitSet();
 
     // The fields below hold the state of the server's replication channel.
 
     /** The configured replication source; null if there is no channel. */
-    @Nullable
-    InstanceKey sourceAddress;
+    @Nullable InstanceKey sourceAddress;
     /** The source to which the server's replication channel is connected; null while the channel is disconnected. */
-    @Nullable
-    SimulatedServer source;
+    @Nullable SimulatedServer source;
     /** The source to which the replication channel was last connected, whose id the replication status still shows. */
-    @Nullable
-    SimulatedServer lastSource;
+    @Nullable SimulatedServer lastSource;
     /**
      * The replication source's restart count when the channel connected. If the count changes, the connection is
      * broken.

@@ -46,8 +46,7 @@ record JobEffects(
     }
 
     /** Returns the first write of this job that a later chunk can see through one of the reads; null if there is none. */
-    @Nullable
-    Conflict findConflict(List<Read> candidates) {
+    @Nullable Conflict findConflict(List<Read> candidates) {
         for (Read read : candidates) {
             for (Write write : writes) {
                 if (changesColumnOf(read, write) && mayMeetInRow(read, write)) {
@@ -132,8 +131,7 @@ record JobEffects(
     }
 
     /** Returns the columns that the job's own {@code UPDATE} changes in its rows of a table; null for all columns. */
-    @Nullable
-    Set<String> columnsUpdatedIn(TableId updated) {
+    @Nullable Set<String> columnsUpdatedIn(TableId updated) {
         Set<String> columns = new TreeSet<>();
         for (Write write : writes) {
             if (write.isDirect() && write.event() == TriggerEvent.UPDATE && write.mayChange(updated)) {

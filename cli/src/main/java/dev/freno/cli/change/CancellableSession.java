@@ -325,8 +325,7 @@ final class CancellableSession implements InvocationHandler {
         }
     }
 
-    @Nullable
-    Object invokeOn(Object target, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+    @Nullable Object invokeOn(Object target, Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException failure) {

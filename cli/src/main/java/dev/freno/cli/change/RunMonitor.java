@@ -151,8 +151,7 @@ final class RunMonitor implements AutoCloseable {
     }
 
     /** Returns the error message about the switchover that has stopped the run; null if none has. */
-    @Nullable
-    String switchoverError() {
+    @Nullable String switchoverError() {
         return switchoverError;
     }
 

@@ -69,8 +69,7 @@ final class StopSwitch {
     }
 
     /** Returns why the stop was requested; null if no stop was requested. */
-    @Nullable
-    StopCause stopCause() {
+    @Nullable StopCause stopCause() {
         return cause.isDone() ? cause.join() : null;
     }
 

@@ -329,8 +329,7 @@ public record DatabaseUrl(
     }
 
     /** The Unix socket to try first; null for TCP. */
-    @Nullable
-    Path socket() {
+    @Nullable Path socket() {
         return transport == Transport.SOCKET || transport == Transport.SOCKET_THEN_TCP
                 ? setting("socket").isEmpty() ? null : Path.of(setting("socket"))
                 : null;

@@ -148,8 +148,7 @@ final class ProbedServers {
     }
 
     /** Returns the replication situation, such as a failover; null if no metric depends on the servers' roles. */
-    @Nullable
-    TopologyDiagnosis diagnoseTopology() {
+    @Nullable TopologyDiagnosis diagnoseTopology() {
         return needsTopology && !probedServers.isEmpty() ? topology.diagnose(clusterServers()) : null;
     }
 
@@ -179,8 +178,7 @@ final class ProbedServers {
     }
 
     /** Returns the server that a probe loop belongs to; null if the server has left the store. */
-    @Nullable
-    ProbedServer findByProbeLoop(ProbeLoop loop) {
+    @Nullable ProbedServer findByProbeLoop(ProbeLoop loop) {
         ProbedServer existing = probedServers.get(loop.server());
         return existing != null && existing.loop == loop ? existing : null;
     }

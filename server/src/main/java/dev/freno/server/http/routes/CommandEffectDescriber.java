@@ -71,8 +71,7 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
     }
 
     /** Returns a warning about a likely mistake in the command, such as a misspelled name, or null if there is none. */
-    @Nullable
-    String findLikelyMistake() {
+    @Nullable String findLikelyMistake() {
         return switch (command) {
             case RuleCommand.AppCommand it when it.alert() != null -> null;
             case RuleCommand.UnthrottleApp it ->

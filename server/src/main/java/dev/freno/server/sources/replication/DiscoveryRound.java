@@ -130,8 +130,7 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
      * Returns the problem of a server that may be the primary and gives no report; null while that is harmless. Without
      * this, a primary that only the store's probes can reach would count as one without replicas.
      */
-    @Nullable
-    Problem findUnansweredListing(InstanceKey server, ServerPoller.@Nullable PollFailure failure) {
+    @Nullable Problem findUnansweredListing(InstanceKey server, ServerPoller.@Nullable PollFailure failure) {
         boolean isHarmless = failure == null
                 || (failure.hasEverAnswered() && now.nanos() - failure.sinceNanos() < MAX_LISTING_OUTAGE.toNanos());
         return failure == null || isHarmless
@@ -149,8 +148,7 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
      * Returns the problem of a seed that has answered before and keeps refusing the login; otherwise null. The seed may
      * lead to a new cluster that lacks freno's account, while the store's connections stay with the former cluster.
      */
-    @Nullable
-    Problem findRefusingSeed(InstanceKey seed, ServerPoller.@Nullable PollFailure failure) {
+    @Nullable Problem findRefusingSeed(InstanceKey seed, ServerPoller.@Nullable PollFailure failure) {
         return failure == null || now.nanos() - failure.sinceNanos() < MAX_LISTING_OUTAGE.toNanos()
                 ? null
                 : new Problem(

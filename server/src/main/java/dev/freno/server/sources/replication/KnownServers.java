@@ -99,8 +99,7 @@ final class KnownServers {
         formerIdentities.add(identity);
     }
 
-    @Nullable
-    KnownServer at(InstanceKey address) {
+    @Nullable KnownServer at(InstanceKey address) {
         return servers.get(address);
     }
 
@@ -281,8 +280,7 @@ final class KnownServers {
      * Returns the server to which the only address of a known replica leads instead, if the store has that server at
      * another address; otherwise null. The replica has not been replaced then, so it must stay known.
      */
-    @Nullable
-    InstanceKey findServerThatHides(InstanceKey address) {
+    @Nullable InstanceKey findServerThatHides(InstanceKey address) {
         KnownServer replica = servers.get(address);
         if (replica == null
                 || !replica.isReplica()

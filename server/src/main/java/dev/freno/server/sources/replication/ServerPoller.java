@@ -138,15 +138,13 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     }
 
     /** Returns this round's report from an address; null if the address gave none, or was not polled. */
-    @Nullable
-    R reportOf(InstanceKey address) {
+    @Nullable R reportOf(InstanceKey address) {
         Session session = polledInRound.get(address);
         return session == null ? null : session.report;
     }
 
     /** Returns why an address gave no report in this round; null if it gave one, or was not polled. */
-    @Nullable
-    PollFailure failureOf(InstanceKey address) {
+    @Nullable PollFailure failureOf(InstanceKey address) {
         Session session = polledInRound.get(address);
         return session == null ? null : session.failure;
     }
@@ -155,8 +153,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
      * Returns since when an address that has answered before rejects freno's account, even if an older connection still
      * gives reports; otherwise null. A connection limit does not count, because busy servers reach theirs.
      */
-    @Nullable
-    PollFailure rejectionOf(InstanceKey address) {
+    @Nullable PollFailure rejectionOf(InstanceKey address) {
         Session session = polledInRound.get(address);
         return session == null ? null : session.rejection;
     }

@@ -117,7 +117,7 @@ final class ExampleRows {
         return count == null ? null : findKey(matches, "", Integer.parseInt(count) / 2);
     }
 
-    /** Returns the key at an offset among the rows that match; null if there is none, or if the search takes too long. */
+    /** Returns the key at an offset among the rows that match; null if there is none, or if the search fails or is slow. */
     private @Nullable RowKey findKey(Condition condition, String direction, int offset) throws SQLException {
         // Qualify the columns. Otherwise PostgreSQL sorts by the result column of the same name, which is cast to text.
         TableKey qualified = matching.alias().isEmpty() ? key.of(key.table() + ".") : key;
@@ -137,7 +137,9 @@ final class ExampleRows {
         try {
             return transactions.runReadOnly(TransactionPurpose.CHANGE, search);
         } catch (SQLException failed) {
-            if (SqlFailure.of(failed).kind() != SqlFailure.Kind.SLOW) {
+            // The dry run's count reports an error that a row causes, such as a division by zero.
+            SqlFailure.Kind kind = SqlFailure.of(failed).kind();
+            if (kind != SqlFailure.Kind.SLOW && kind != SqlFailure.Kind.FINAL) {
                 throw failed;
             }
             transactions.rollback();

@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
 
 /**
  * A stand-in for MariaDB on the loopback interface, with which {@link ChangeRehearsal} gets past the TLS handshake and
- * the login. It has no tables, and each of its variables is 0.
+ * the login. It has no tables, and each of its variables but the isolation level is 0.
  */
 final class RehearsalServer implements AutoCloseable {
     /** The greeting of protocol version 10. Its capabilities include TLS and authentication plugins. */
@@ -70,7 +70,8 @@ final class RehearsalServer implements AutoCloseable {
         }
     }
 
-    private static List<String> answerCommand(String command) {
+    private static List<String> answerCommand(String packet) {
+        String command = packet.replaceFirst("/\\* freno .*?\\*/ ", "");
         if (!command.matches("(?is).(select|show).*")) {
             return List.of(OK);
         }
@@ -80,7 +81,8 @@ final class RehearsalServer implements AutoCloseable {
         labels.forEach(label -> packets.add(defineTextColumn(label)));
         packets.add(END);
         if (command.matches("(?is).(select|show global status).*") && !command.contains("information_schema")) {
-            packets.add(prefixWithLength("0").repeat(labels.size()));
+            String value = command.contains("_isolation") ? "REPEATABLE-READ" : "0";
+            packets.add(prefixWithLength(value).repeat(labels.size()));
         }
         packets.add(END);
         return packets;

@@ -36,9 +36,9 @@ abstract class EffectsContract {
     private static final int CHUNK_ROWS = 25;
     private static final Map<Reason, String> EXPLANATIONS = Map.of(
             Reason.READS_OWN_WRITES,
-            "would depend on the order|into which it inserts|which the copy changes",
+            "would depend on the order|into which it inserts|which the copy changes|copy the new rows",
             Reason.CHANGES_ROW_TWICE,
-            "changed twice|copy the new rows",
+            "changed twice",
             Reason.UNSUPPORTED_SYNTAX,
             "can alter text",
             Reason.NOT_LIMITED_TO_CHUNK,

@@ -139,7 +139,7 @@ class EffectsPostgresIT extends PostgresTriggerContract {
                 .isNotEmpty();
         assertThat(plan("DELETE FROM early WHERE n < (SELECT avg(n) FROM late)").reasonToCollectKeysFirst())
                 .isEmpty();
-        assertRefused(Reason.CHANGES_ROW_TWICE, "INSERT INTO late SELECT id + 50, n FROM events");
+        assertRefused(Reason.READS_OWN_WRITES, "INSERT INTO late SELECT id + 50, n FROM events");
     }
 
     @ParameterizedTest

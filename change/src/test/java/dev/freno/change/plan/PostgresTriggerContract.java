@@ -71,7 +71,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
         execute("UPDATE orders SET note = CASE WHEN id <= 50 THEN 'old_orders' ELSE 'orders' END");
 
         assertSameAsPlain("DELETE FROM orders WHERE id <= 50", "SELECT * FROM orders ORDER BY id");
-        assertThat(notices).anyMatch(line -> line.matches("freno cannot tell .*: watch."));
+        assertThat(notices).anyMatch(line -> line.startsWith("freno cannot tell what these triggers do: watch."));
 
         assertThatThrownBy(() -> run("DELETE FROM orders WHERE true")).hasMessageContaining("further rows of orders");
         assertThat(countRows("orders")).isEqualTo(50);

@@ -75,7 +75,8 @@ final class RehearsalServer implements AutoCloseable {
         if (!command.matches("(?is).(select|show).*")) {
             return List.of(OK);
         }
-        List<String> labels = new ArrayList<>(List.of("variable_name", "value"));
+        // The probe of a primary reads three columns by their position.
+        List<String> labels = new ArrayList<>(List.of("variable_name", "value", "position"));
         LABEL.matcher(command).results().forEach(label -> labels.add(label.group(1)));
         List<String> packets = new ArrayList<>(List.of(Character.toString(labels.size())));
         labels.forEach(label -> packets.add(defineTextColumn(label)));

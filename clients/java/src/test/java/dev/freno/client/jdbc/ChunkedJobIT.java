@@ -289,12 +289,9 @@ class ChunkedJobIT extends ChunkedJobContract {
             });
         };
 
-        ChunkedJob.on("t", counting, throttler())
-                .withChunkTime(Duration.ofMillis(20))
-                .run(ONCE_MORE);
+        ChunkedJob.on("t", counting, throttler()).runInChunksOf(500, ONCE_MORE);
 
         assertThat(reads).hasSize(1);
-        // The job reads each row two or three times, depending on the chunk size, and so on the machine's speed.
         assertThat(reads.get(0)).isBetween(20_000L, 40_000L);
     }
 

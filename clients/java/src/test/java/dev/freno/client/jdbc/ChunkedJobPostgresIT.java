@@ -266,7 +266,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         fill("tenant INT, id INT", "tenant, id", "1, n", 10_000);
         execute("ANALYZE chunked.t");
 
-        newJob().run(ONCE_MORE);
+        newJob().runInChunksOf(500, ONCE_MORE);
 
         // A backend reports its read statistics when it exits, which is after the job has returned.
         Wait.until("the end of the job's connection", this::hasNoOtherSessions);
@@ -292,7 +292,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         execute("CREATE INDEX ON chunked.t (times)");
         execute("ANALYZE chunked.t");
 
-        newJob().run("DELETE FROM t WHERE times = 0 AND {chunk}");
+        newJob().runInChunksOf(1_000, "DELETE FROM t WHERE times = 0 AND {chunk}");
 
         Wait.until("the end of the job's connection", this::hasNoOtherSessions);
         assertThat(queryLong("SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 't'"))

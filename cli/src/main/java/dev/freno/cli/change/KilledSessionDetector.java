@@ -81,14 +81,28 @@ final class KilledSessionDetector {
      * @return whether an administrator has ended a session of this run
      */
     boolean examineServer(Connection connection) throws SQLException {
-        ServerState now = isPostgres ? readPostgres(connection) : readMySql(connection);
-        return compareWithStateBeforeLoss(now);
+        return compareWithStateBeforeLoss(readState(connection), false);
     }
 
-    private synchronized boolean compareWithStateBeforeLoss(ServerState now) {
+    /** Like {@link #examineServer}, on the session that runs the job's chunks. That session has survived all kills so far. */
+    void examineOnJobSession(Connection connection) throws SQLException {
+        compareWithStateBeforeLoss(readState(connection), true);
+    }
+
+    private ServerState readState(Connection connection) throws SQLException {
+        return isPostgres ? readPostgres(connection) : readMySql(connection);
+    }
+
+    private synchronized boolean compareWithStateBeforeLoss(ServerState now, boolean isJobSession) {
         ServerState before = stateBeforeLoss;
         stateBeforeLoss = null;
-        lastState = now;
+        // Another session may see the kill of the job's session before the job does.
+        if (isJobSession
+                || before != null
+                || lastState == null
+                || !lastState.identity().equals(now.identity())) {
+            lastState = now;
+        }
         boolean isKilled = before != null
                 && before.identity().equals(now.identity())
                 && !now.isReadOnly()

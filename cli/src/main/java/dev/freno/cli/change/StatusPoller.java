@@ -168,7 +168,7 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         try {
             exchangeOn(connection);
             if (!run.isPostgres()) {
-                kills.examineServer(connection);
+                kills.examineOnJobSession(connection);
                 if (!connection.getAutoCommit()) {
                     connection.rollback();
                 }

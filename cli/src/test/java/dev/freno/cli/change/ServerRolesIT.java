@@ -249,6 +249,21 @@ class ServerRolesIT {
         }
     }
 
+    /** Regression: the count logged in between the kill and the job's next statement, and the job continued. */
+    @Test
+    void killIsNoticedAlthoughAnotherSessionOfTheJobHasLoggedInSince() throws SQLException {
+        try (JobSessions sessions = new JobSessions(database("job:secret", lab.primary()), PACE, warning -> {});
+                Connection killed = sessions.open()) {
+            lab.primary().execute("kill " + Sql.queryString(killed, "select connection_id()"));
+            sessions.open().close();
+            assertThatExceptionOfType(SQLException.class).isThrownBy(() -> Sql.execute(killed, "do 1"));
+
+            assertThatExceptionOfType(SQLException.class)
+                    .isThrownBy(sessions::open)
+                    .withMessageContaining("an administrator has ended the job's session");
+        }
+    }
+
     @Test
     void replicaIsDetectedEvenWithAnUnprivilegedAccount() throws IOException, SQLException {
         Eventually.eventually(

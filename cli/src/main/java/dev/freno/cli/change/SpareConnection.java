@@ -1,5 +1,6 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class SpareConnection implements AutoCloseable {
-    private static final int VALIDATION_TIMEOUT_SECONDS = 5;
+    private static final int VALIDATION_TIMEOUT_MILLIS = 5_000;
 
     private final AtomicReference<@Nullable Connection> idle = new AtomicReference<>();
 
@@ -30,13 +31,27 @@ final class SpareConnection implements AutoCloseable {
     }
 
     /** Returns the idle connection; null if there is none, or if the server has closed it while the job waited. */
-    @Nullable Connection take() throws SQLException {
+    @Nullable
+    Connection take() {
         Connection connection = idle.getAndSet(null);
-        if (connection == null || connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
+        if (connection == null || isAlive(connection)) {
             return connection;
         }
         closeQuietly(connection);
         return null;
+    }
+
+    /** Unlike {@link Connection#isValid}, a statement passes its error on to the {@link KilledSessionDetector}. */
+    private static boolean isAlive(Connection connection) {
+        try {
+            int timeoutMillis = connection.getNetworkTimeout();
+            connection.setNetworkTimeout(Runnable::run, VALIDATION_TIMEOUT_MILLIS);
+            Sql.execute(connection, "SELECT 1");
+            connection.setNetworkTimeout(Runnable::run, timeoutMillis);
+            return true;
+        } catch (SQLException lost) {
+            return false;
+        }
     }
 
     private static void closeQuietly(@Nullable Connection connection) {

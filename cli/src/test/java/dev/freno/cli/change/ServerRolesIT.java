@@ -264,6 +264,21 @@ class ServerRolesIT {
         }
     }
 
+    /** Regression: a job that waited before its first chunk replaced the killed session, and continued. */
+    @Test
+    void killOfTheIdleSessionBeforeAJobIsNoticed() throws SQLException {
+        Database job = database("job:secret", lab.primary());
+        try (JobSessions sessions = new JobSessions(job, PACE, warning -> {});
+                Connection killed = job.connect()) {
+            sessions.adopt(killed);
+            lab.primary().execute("kill " + Sql.queryString(killed, "select connection_id()"));
+
+            assertThatExceptionOfType(SQLException.class)
+                    .isThrownBy(sessions::open)
+                    .withMessageContaining("an administrator has ended the job's session");
+        }
+    }
+
     @Test
     void replicaIsDetectedEvenWithAnUnprivilegedAccount() throws IOException, SQLException {
         Eventually.eventually(

@@ -14,7 +14,11 @@ import java.util.List;
  */
 final class UnknownTriggerCase {
     /** A trigger's statement, in which {@code ~} stands for the user's id. */
-    private record Effect(String table, String statement) {}
+    private record Effect(String table, String statement) {
+        boolean deletesUsers() {
+            return statement.startsWith("delete from users");
+        }
+    }
 
     private static final List<Effect> EFFECTS = List.of(
             new Effect("history", "insert into history values (~, 1)"),
@@ -41,6 +45,7 @@ final class UnknownTriggerCase {
     private final ScenarioDatabase database;
     private final SeededRandom dice;
     private final Effect effect;
+    private final boolean hasRecursionGuard;
     private final Job job;
     private final String condition;
     private final Scenario scenario;
@@ -52,8 +57,10 @@ final class UnknownTriggerCase {
         this.database = database;
         this.dice = dice;
         this.effect = schemaDice.pickElement(effects);
+        // Only a delete ends its recursion by itself.
+        this.hasRecursionGuard = isPostgres && !(effect.deletesUsers() && schemaDice.chanceOneIn(2));
         List<String> schema = new ArrayList<>(TriggerTables.TABLES);
-        schema.addAll(createTriggers(isPostgres, effect, schemaDice));
+        schema.addAll(createTriggers(isPostgres, schemaDice));
 
         // MySQL and MariaDB reject a statement that reads a table which its trigger changes.
         boolean mayJoin = isPostgres || !effect.table().equals("scores");
@@ -64,12 +71,12 @@ final class UnknownTriggerCase {
         this.scenario = job.toScenario(isPostgres, schema, condition, dice.nextIntBetween(3, 5));
     }
 
-    private static List<String> createTriggers(boolean isPostgres, Effect effect, SeededRandom dice) {
+    private List<String> createTriggers(boolean isPostgres, SeededRandom dice) {
         String write = isPostgres
                 ? TriggerTables.hideInExecute(effect.statement())
                 : effect.statement().replace("1 where (", "1 from dual where (").replace("~", "old.id");
-        String body = "if old.id > " + dice.pickLine("0\n0\n7") + (isPostgres ? " and pg_trigger_depth() = 1" : "")
-                + " then " + write + "; end if";
+        String body = "if old.id > " + dice.pickLine("0\n0\n7")
+                + (hasRecursionGuard ? " and pg_trigger_depth() = 1" : "") + " then " + write + "; end if";
         // PostgreSQL rejects a BEFORE trigger that changes a row which the statement has yet to change.
         String timing = effect.table().equals("users") ? "after" : dice.pickLine("before\nafter");
         return TriggerTables.createTriggers(isPostgres, timing, body);
@@ -105,7 +112,10 @@ final class UnknownTriggerCase {
         boolean writesUsers = effect.table().equals("users");
         boolean writesCondition = condition.contains("from " + effect.table());
         return switch (job) {
-            case DELETE -> writesUsers && effect.statement().startsWith("update");
+            // Behind a recursion guard, a user that the trigger deletes before its chunk does not fire the trigger.
+            case DELETE ->
+                (writesUsers && effect.statement().startsWith("update"))
+                        || (effect.deletesUsers() && hasRecursionGuard);
             case MOVE ->
                 effect.statement().startsWith("delete")
                         || (writesUsers && effect.statement().startsWith("update"));

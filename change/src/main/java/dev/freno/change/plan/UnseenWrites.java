@@ -57,7 +57,8 @@ public final class UnseenWrites {
                 .map(write -> new Write(table, event, null, write.cause().leavingRow()))
                 .toList());
         boolean changesCondition = supposed.findConflict(conditionReads) != null;
-        if (!changesCondition && supposed.findConflict(known.reads()) == null) {
+        boolean skipsTriggers = skipsDeleteTriggers(table, event);
+        if (!changesCondition && !skipsTriggers && supposed.findConflict(known.reads()) == null) {
             return;
         }
         List<Write> expected = known.writes().stream()
@@ -76,7 +77,15 @@ public final class UnseenWrites {
                 table.displayName(),
                 event,
                 !expected.isEmpty(),
-                supposed.findConflict(otherReads) == null));
+                !skipsTriggers && supposed.findConflict(otherReads) == null));
+    }
+
+    /** Whether a row that a trigger deletes ahead of its chunk could miss the effects that the job's own delete has. */
+    private boolean skipsDeleteTriggers(TableId table, TriggerEvent event) {
+        return event == TriggerEvent.DELETE
+                && table.equals(known.table())
+                && known.triggers().stream()
+                        .anyMatch(trigger -> trigger.firing().hasRecursionGuard());
     }
 
     /** Whether a statement's row count is that of a write. It is not for a cascade, an upsert or a {@code WITH} query. */

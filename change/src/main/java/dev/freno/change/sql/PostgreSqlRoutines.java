@@ -75,6 +75,8 @@ final class PostgreSqlRoutines {
             + "SELECT DISTINCT tgname, tgtype & 3 = 3 AS is_before_row, tgtype & 1 = 0 AS is_per_statement,"
             + " (SELECT CASE WHEN bool_and(attgenerated = '') THEN string_agg(attname, chr(10) ORDER BY attname) END"
             + " FROM pg_attribute WHERE attrelid = tgrelid AND attnum = ANY (tgattr)) AS update_of,"
+            + " prosrc || CASE WHEN tgqual IS NULL THEN '' ELSE pg_get_triggerdef(pg_trigger.oid) END"
+            + " ILIKE '%pg_trigger_depth%' AS has_recursion_guard,"
             + " quote_ident(split_part(encode(tgargs, 'escape'), chr(92) || '000', 1)) AS first_argument, " + FUNCTION
             + """
             FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
@@ -200,7 +202,8 @@ final class PostgreSqlRoutines {
                             "t".equals(row.get("is_per_statement")),
                             PostgreSqlNames.toLowerCase(row.getOrDefault("update_of", ""))
                                     .lines()
-                                    .toList())));
+                                    .toList(),
+                            "t".equals(row.get("has_recursion_guard")))));
         }
         for (Map<String, String> row : tableQueries.rows(RULES, tableOid, ruleType)) {
             triggers.add(new Routine(

@@ -29,9 +29,11 @@ public record Routine(
      *
      * @param updateOf the lower-case columns of {@code UPDATE OF}; empty if any update can fire the trigger, as it can
      *     if one of those columns is generated
+     * @param hasRecursionGuard whether the trigger tests {@code pg_trigger_depth()}, and so may ignore the rows that a
+     *     trigger changes
      */
-    public record Firing(boolean isPerStatement, List<String> updateOf) {
-        static final Firing EACH_ROW = new Firing(false, List.of());
+    public record Firing(boolean isPerStatement, List<String> updateOf, boolean hasRecursionGuard) {
+        static final Firing EACH_ROW = new Firing(false, List.of(), false);
 
         public boolean isFiredByUpdateOf(Set<String> columns) {
             return updateOf.isEmpty() || updateOf.stream().anyMatch(columns::contains);

@@ -77,6 +77,31 @@ abstract class PostgresTriggerContract extends EffectsContract {
         assertThat(countRows("orders")).isEqualTo(50);
     }
 
+    /** Regression: rows that the trigger had deleted ahead of their chunks did not fire it, so rows were left over. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"WHEN (pg_trigger_depth() = 0) | true", "'' | pg_trigger_depth() = 1"})
+    void deleteStopsIfAnUnknownTriggerWithARecursionGuardDeletesFurtherRows(String when, String guard)
+            throws SQLException {
+        createTrigger(
+                "AFTER DELETE ON orders FOR EACH ROW " + when,
+                "IF " + guard + " THEN EXECUTE 'DELETE FROM ' || 'orders WHERE id = $1 + 30' USING OLD.id; END IF");
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id <= 50"))
+                .hasMessageContainingAll("deleted further rows of orders", "--allow-triggers");
+        assertThat(countRows("orders")).isEqualTo(100);
+    }
+
+    @Test
+    void deleteRunsIfAnUnknownTriggerDeletesFurtherRowsRecursively() throws SQLException {
+        createTrigger(
+                "AFTER DELETE ON orders FOR EACH ROW",
+                "EXECUTE 'DELETE FROM ' || 'orders WHERE id = $1 + 30' USING OLD.id");
+
+        assertSameAsPlain("DELETE FROM orders WHERE id <= 50 AND id % 2 = 0", "SELECT * FROM orders ORDER BY id");
+    }
+
     /** Regression: beside any trigger with {@code EXECUTE}, these jobs were refused, and a purge had to list its keys. */
     @Test
     void unknownTriggerThatWritesOnlyItsHistoryNeedsNeitherAKeyListNorAFlag() throws SQLException {

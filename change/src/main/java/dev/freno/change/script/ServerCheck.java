@@ -28,9 +28,8 @@ final class ServerCheck {
 
     /** Throws the server's error if the server rejects the statement. {@code {chunk}} counts as {@code TRUE}. */
     static void requireValid(Connection connection, SqlTemplate statement) throws SQLException {
-        String sql = statement.replacePlaceholders(alias -> "TRUE");
         try {
-            explainOrPrepare(connection, sql);
+            explainOrPrepare(connection, statement);
         } catch (SQLException rejected) {
             if (rejected.getErrorCode() == SYNTAX_ERROR_IN_MYSQL && isChangeAfterWithOnMariaDb(connection, statement)) {
                 requireValidWithQueries(connection, statement);
@@ -55,7 +54,7 @@ final class ServerCheck {
         String uses = with.queries().stream()
                 .map(query -> " SELECT 1 FROM " + query.name().text())
                 .collect(Collectors.joining(" UNION ALL"));
-        explainOrPrepare(connection, statement.of(with.text() + uses).replacePlaceholders(alias -> "TRUE"));
+        explainOrPrepare(connection, statement.of(with.text() + uses));
     }
 
     /** Checks a statement of a script as the user wrote it. */
@@ -79,19 +78,41 @@ final class ServerCheck {
                         rejected);
     }
 
-    private static void explainOrPrepare(Connection connection, String sql) throws SQLException {
+    private static void explainOrPrepare(Connection connection, SqlTemplate statement) throws SQLException {
+        String sql = statement.replacePlaceholders(alias -> "TRUE");
+        // To explain a change, MySQL and MariaDB run its constant subqueries, and lock the rows that those read.
+        if (!statement.isPostgres() && statement.containsKeyword(Set.of("SELECT")) && isPrepared(connection, sql)) {
+            return;
+        }
         String explain = Dialect.of(connection).explainPrefix() + sql;
-        try (Statement statement = connection.createStatement()) {
+        try (Statement check = connection.createStatement()) {
             // The server must judge the text, not the driver's translation of its braces.
-            statement.setEscapeProcessing(false);
-            statement.execute(explain);
+            check.setEscapeProcessing(false);
+            check.execute(explain);
         } catch (SQLException rejected) {
             if (rejected.getErrorCode() != SqlFailure.NO_EXPLAIN_IN_MYSQL) {
                 throw ErrorLocation.attachQuotation(rejected, explain);
             }
             // The account may use a view, but not see its plan. PREPARE resolves the names without that right.
-            Sql.execute(connection, "PREPARE freno_check FROM ?", sql);
-            Sql.execute(connection, "DEALLOCATE PREPARE freno_check");
+            prepare(connection, sql);
         }
+    }
+
+    /** Returns false if the server rejects the statement, or cannot prepare it. {@code EXPLAIN} then tells which. */
+    private static boolean isPrepared(Connection connection, String sql) throws SQLException {
+        try {
+            prepare(connection, sql);
+            return true;
+        } catch (SQLException rejected) {
+            if (SqlFailure.of(rejected).kind() != SqlFailure.Kind.FINAL) {
+                throw rejected;
+            }
+            return false;
+        }
+    }
+
+    private static void prepare(Connection connection, String sql) throws SQLException {
+        Sql.execute(connection, "PREPARE freno_check FROM ?", sql);
+        Sql.execute(connection, "DEALLOCATE PREPARE freno_check");
     }
 }

@@ -1,11 +1,14 @@
 package dev.freno.change.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlTemplate;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.StandaloneServer;
@@ -41,6 +44,25 @@ class ScriptIT extends ScriptContract {
         Connection connection = server.connect();
         connection.setCatalog("pasted");
         return connection;
+    }
+
+    /** Regression: the check of a statement ran its subquery, locked the rows that it read, and waited for locked rows. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM items WHERE order_id < (SELECT MAX(id) FROM orders)",
+                "UPDATE orders SET total = 0 WHERE total < (SELECT mean FROM (SELECT AVG(total) AS mean FROM orders) a)",
+                "INSERT INTO old_orders SELECT * FROM orders WHERE id = 200"
+            })
+    void statementIsCheckedWithoutRowLocks(String sql) throws SQLException {
+        try (Connection application = connect();
+                Connection job = connect()) {
+            application.setAutoCommit(false);
+            Sql.execute(application, "UPDATE orders SET note = 'locked' WHERE id = 200");
+            Sql.execute(job, "SET innodb_lock_wait_timeout = 1");
+
+            assertThatNoException().isThrownBy(() -> ServerCheck.requireValid(job, SqlTemplate.of(job, sql)));
+        }
     }
 
     @ParameterizedTest

@@ -20,7 +20,7 @@ final class BackgroundRowCounter implements AutoCloseable {
     private static final Duration COUNT_WAIT = Duration.ofMillis(500);
 
     /** How long a delete at a terminal waits for the count, which may show that its condition is wrong. */
-    private static final Duration COUNT_WAIT_BEFORE_DELETE = Duration.ofSeconds(10);
+    static final Duration COUNT_WAIT_BEFORE_DELETE = Duration.ofSeconds(10);
 
     private static final Duration FIRST_INTERVAL = Duration.ofMinutes(10);
     private static final Duration FIRST_RETRY_PAUSE = Duration.ofSeconds(5);
@@ -83,12 +83,15 @@ final class BackgroundRowCounter implements AutoCloseable {
         hasMetLock = SqlFailure.of(failure).kind() == SqlFailure.Kind.BUSY;
     }
 
-    /**
-     * Blocks until the number of matching rows is printed, but no longer than {@link #COUNT_WAIT} after counting began.
-     */
-    void awaitCountBriefly() throws InterruptedException {
+    /** Whether the count is running, and began less than {@link #COUNT_WAIT} ago. */
+    boolean isWorthWaitingFor() {
+        return isRunning() && System.nanoTime() - startedNanos < COUNT_WAIT.toNanos();
+    }
+
+    /** Blocks until the number of matching rows is printed, but no longer than the given time. */
+    void awaitEnd(Duration longest) throws InterruptedException {
         if (thread != null) {
-            thread.join(COUNT_WAIT.minusNanos(System.nanoTime() - startedNanos));
+            thread.join(longest);
         }
     }
 
@@ -102,15 +105,9 @@ final class BackgroundRowCounter implements AutoCloseable {
         canceller.cancelCountQueries();
     }
 
-    /** Like {@link #awaitCountBriefly}, but waits up to {@link #COUNT_WAIT_BEFORE_DELETE}. */
-    void awaitCountBeforeDelete() throws InterruptedException {
-        if (thread != null) {
-            thread.join(COUNT_WAIT_BEFORE_DELETE);
-        }
-    }
-
     /** Returns the result of the latest count; null until a count has ended. */
-    @Nullable TableShare share() {
+    @Nullable
+    TableShare share() {
         return share;
     }
 

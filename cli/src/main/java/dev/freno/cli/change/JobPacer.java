@@ -76,6 +76,19 @@ final class JobPacer {
         }
     }
 
+    /**
+     * Waits briefly for a count that has just begun. The samples of that time show whether an application is running, so that
+     * the next chunks need not run beside the count to find that out.
+     */
+    void awaitRowCount(ChangeJob job, BackgroundRowCounter count) throws SQLException, InterruptedException {
+        while (count.isWorthWaitingFor()) {
+            run.stop().runInterruptibly(() -> count.awaitEnd(LoadSampler.LEAST_INTERVAL));
+            if (load != null && count.isRunning()) {
+                load.sampleDuringRowCount(job.sessionBetweenSteps());
+            }
+        }
+    }
+
     /** Repeats the count of the job's rows when that is due. The count gives way to the application, as the chunks do. */
     void paceRowCount(BackgroundRowCounter count) {
         if (load == null) {

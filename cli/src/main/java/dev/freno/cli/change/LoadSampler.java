@@ -14,7 +14,8 @@ import java.util.function.BiConsumer;
  * job itself, and also works behind a pooler with a single connection. Not thread-safe.
  */
 final class LoadSampler {
-    private static final long LEAST_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
+    static final Duration LEAST_INTERVAL = Duration.ofMillis(20);
+
     private static final long LONGEST_INTERVAL_NANOS = Duration.ofMillis(250).toNanos();
 
     /** The interval is at least this multiple of the time of a sample, which grows with the number of sessions. */
@@ -68,6 +69,14 @@ final class LoadSampler {
         controller.recordBackgroundQuery(count.isRunning());
     }
 
+    /** Takes a sample, if one is due, while the job only waits for the count of its rows. */
+    void sampleDuringRowCount(TransactionRunner session) {
+        controller.recordBackgroundQuery(true);
+        if (nanosUntilInterval() == 0) {
+            sampleBetweenChunks(session, controller::recordSampleInPause);
+        }
+    }
+
     /** Records that the job's count has ended with the job. */
     void onJobEnded() {
         controller.recordBackgroundQuery(false);
@@ -86,8 +95,8 @@ final class LoadSampler {
     }
 
     private long nanosUntilInterval() {
-        long intervalNanos =
-                Math.clamp(INTERVAL_IN_SAMPLE_TIMES * fastestSampleNanos, LEAST_INTERVAL_NANOS, LONGEST_INTERVAL_NANOS);
+        long intervalNanos = Math.clamp(
+                INTERVAL_IN_SAMPLE_TIMES * fastestSampleNanos, LEAST_INTERVAL.toNanos(), LONGEST_INTERVAL_NANOS);
         return Math.max(0, intervalNanos - (System.nanoTime() - sampledNanos));
     }
 

@@ -96,7 +96,10 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
                     new BackgroundRowCounter(job, view, run.sessions().statementCanceller(), needsShare);
             count = started;
             started.start();
-            run.stop().runInterruptibly(mayNeedCtrlC ? started::awaitCountBeforeDelete : started::awaitCountBriefly);
+            pacer.awaitRowCount(job, started);
+            if (mayNeedCtrlC) {
+                run.stop().runInterruptibly(() -> started.awaitEnd(BackgroundRowCounter.COUNT_WAIT_BEFORE_DELETE));
+            }
         }
         if (count != null) {
             leaveTimeForCtrlC(count.share());

@@ -52,7 +52,7 @@ public final class SpeedController {
      * A job makes no measuring pause before its chunks have taken this time. So a small job does not wait for one, and the
      * chunks of a large job have grown to their full size.
      */
-    private static final Duration SHORT_JOB = Duration.ofMillis(400);
+    private static final Duration SHORT_JOB = Duration.ofMillis(200);
 
     private static final double LEAST_SECONDS_BETWEEN_MEASUREMENTS = 2;
     private static final double MOST_SECONDS_BETWEEN_MEASUREMENTS = 10;

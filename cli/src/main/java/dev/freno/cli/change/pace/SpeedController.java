@@ -31,7 +31,7 @@ public final class SpeedController {
      */
     private static final double TOLERATED_GROWTH = 0.1;
 
-    private static final double TOLERATED_SESSIONS = 0.1;
+    private static final double TOLERATED_SESSIONS = 0.05;
 
     /** One sample lowers the speed by at most this factor, because a disk can also stall without the job. */
     private static final double STRONGEST_CUT = 0.6;
@@ -40,7 +40,7 @@ public final class SpeedController {
     private static final double FASTEST_RISE = 1.5;
 
     /** Beside an application, a job keeps this speed until the samples show that it must be slower or may be faster. */
-    private static final double CAUTIOUS_SPEED = 0.2;
+    private static final double CAUTIOUS_SPEED = 0.15;
 
     /** A sample shows the normal load if the job has paused for at least this time. */
     public static final Duration SETTLING_TIME = Duration.ofMillis(80);

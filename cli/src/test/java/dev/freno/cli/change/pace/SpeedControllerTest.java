@@ -39,7 +39,7 @@ class SpeedControllerTest {
         SimulatedPrimary primary = twoCores(seed, _ -> 0.6);
         primary.startControlledJob();
 
-        assertThat(primary.runFor(MINUTE).takeP95()).isLessThan(1.5 * alone);
+        assertThat(primary.runFor(MINUTE).takeP95()).isLessThan(1.35 * alone);
         assertThat(p95BesideFixedSpeed(twoCores(seed, _ -> 0.6), 1)).isGreaterThan(2.5 * alone);
     }
 
@@ -50,8 +50,8 @@ class SpeedControllerTest {
         SimulatedPrimary primary = twoCores(seed, _ -> 0.3);
         Job job = primary.startControlledJob();
 
-        assertThat(primary.runFor(MINUTE).takeP95()).isLessThan(1.5 * alone);
-        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.2);
+        assertThat(primary.runFor(MINUTE).takeP95()).isLessThan(1.35 * alone);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.15);
     }
 
     /** Regression: one chance sample after another raised the speed, until the job ran as fast as a plain loop. */
@@ -61,7 +61,7 @@ class SpeedControllerTest {
             SimulatedPrimary primary = twoCores(seed, _ -> 0.35);
             Job job = primary.startControlledJob();
             primary.runFor(8);
-            assertThat(job.shareOfTimeWorked()).as("seed %d", seed).isLessThan(0.5);
+            assertThat(job.shareOfTimeWorked()).as("seed %d", seed).isLessThan(0.35);
         }
     }
 
@@ -76,7 +76,7 @@ class SpeedControllerTest {
 
         assertThat(p95).isLessThan(2 * alone);
         assertThat(p95).isLessThan(p95BesideFixedSpeed(twoCores(seed, surge), job.shareOfTimeWorked()));
-        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.4);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.35);
     }
 
     @Test
@@ -133,7 +133,7 @@ class SpeedControllerTest {
 
         primary.runFor(50 * MINUTE);
         assertThat(primary.runFor(10 * MINUTE).takeP95()).isLessThan(1.4 * aloneInTheEvening);
-        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.2);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.15);
 
         primary.runFor(50 * MINUTE);
         primary.runFor(10 * MINUTE);

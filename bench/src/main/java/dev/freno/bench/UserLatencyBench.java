@@ -89,6 +89,14 @@ final class UserLatencyBench extends Bench.RepeatedBench {
             description = "The size of the job's table, which no run may finish (default: ${DEFAULT-VALUE}).")
     int rows = 1_500_000;
 
+    @Option(
+            names = "--reads",
+            paramLabel = "ROWS",
+            description =
+                    "How many rows each transaction of the application reads. With 5000, it mainly needs processors"
+                            + " (default: ${DEFAULT-VALUE}).")
+    int reads = 10;
+
     @Option(names = "--svg", paramLabel = "FILE", description = "Write the chart of steady and surge into this file.")
     Optional<Path> svg = Optional.empty();
 
@@ -104,6 +112,9 @@ final class UserLatencyBench extends Bench.RepeatedBench {
         super.validateOptions();
         requireOptionAtLeast(1, "--seconds", seconds);
         requireOptionAtLeast(1, "--rows", rows);
+        requireValidOption(
+                reads >= 1 && reads < LatencyBenchDatabase.ACCOUNTS,
+                "--reads must be at least 1, and less than " + LatencyBenchDatabase.ACCOUNTS);
         sleeps.forEach(sleep -> requireOptionAtLeast(1, "--sleep", sleep));
         servers.forEach(server -> requireValidOption(
                 List.of("postgresql", "mariadb").contains(server),
@@ -124,7 +135,8 @@ final class UserLatencyBench extends Bench.RepeatedBench {
             List<Contender> contenders = listContenders(server);
             try (LatencyBenchDatabase primary =
                             server.equals("postgresql") ? PostgresPrimary.start(rows) : MariaDbPrimary.start(rows);
-                    LatencyExperiment experiment = new LatencyExperiment(primary, job, Duration.ofSeconds(seconds))) {
+                    LatencyExperiment experiment =
+                            new LatencyExperiment(primary, job, Duration.ofSeconds(seconds), reads)) {
                 double capacity = experiment.measureCapacity(trials);
                 out.printf(Locale.ROOT, "%s can do %.0f transactions a second.%n", primary.name(), capacity);
                 for (LoadScenario scene : scenes) {

@@ -11,7 +11,7 @@ import java.sql.Statement;
  * and the job changes the table {@code orders}. The commands log in as {@code job}, which has no monitoring privilege.
  */
 public abstract sealed class LatencyBenchDatabase implements AutoCloseable permits PostgresPrimary, MariaDbPrimary {
-    static final int ACCOUNTS = 100_000;
+    public static final int ACCOUNTS = 100_000;
 
     private final DatabaseCluster<?> lab;
     private final int rows;

@@ -31,13 +31,15 @@ public final class LatencyExperiment implements AutoCloseable {
      * Opens the application's connections.
      *
      * @param time the duration of each run
+     * @param rowsRead how many rows each of the application's transactions reads
      */
-    public LatencyExperiment(LatencyBenchDatabase primary, JobKind job, Duration time) throws SQLException {
+    public LatencyExperiment(LatencyBenchDatabase primary, JobKind job, Duration time, int rowsRead)
+            throws SQLException {
         this.primary = primary;
         this.job = job;
         this.time = time;
         primary.cleanUpAfterRun();
-        this.users = new SimulatedUsers(primary);
+        this.users = new SimulatedUsers(primary, rowsRead);
         this.observer = primary.connect();
     }
 

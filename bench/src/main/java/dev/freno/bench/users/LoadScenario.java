@@ -5,8 +5,8 @@ import java.util.Locale;
 /** What the application does while the benchmark's job runs. */
 public enum LoadScenario {
     IDLE(0, "no application"),
-    STEADY(0.4, "a steady application"),
-    SURGE(0.3, "the application's load doubles for a while"),
+    STEADY(0.25, "a steady application"),
+    SURGE(0.2, "the application's load doubles for a while"),
     BUSY(1.1, "more requests than the server can answer");
 
     /** The application's rate of arrival, as a share of what the server can do without a job. */

@@ -6,8 +6,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * A MariaDB primary for the latency benchmark. Commits wait for the disk, and the redo log is large enough to postpone
- * flushing dirty pages.
+ * A MariaDB primary for the latency benchmark. It has the default sizes of the buffer pool and the redo log, and commits wait
+ * for the disk.
  */
 public final class MariaDbPrimary extends LatencyBenchDatabase {
     private final MariaDbCluster lab;
@@ -19,8 +19,8 @@ public final class MariaDbPrimary extends LatencyBenchDatabase {
 
     public static MariaDbPrimary start(int rows) throws SQLException {
         MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(0)
-                .withSetting("innodb-buffer-pool-size", "1G")
-                .withSetting("innodb-log-file-size", "2G")
+                .withSetting("innodb-buffer-pool-size", "128M")
+                .withSetting("innodb-log-file-size", "96M")
                 .withSetting("innodb-flush-log-at-trx-commit", "1")
                 .withSetting("max-binlog-size", "1G"));
         lab.heartbeatWriter().pause();

@@ -6,8 +6,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * A PostgreSQL primary for the latency benchmark. Commits wait for the disk, but no checkpoint or autovacuum runs during a
- * measurement.
+ * A PostgreSQL primary for the latency benchmark. It has the default sizes of the buffers and the WAL, and commits wait for the
+ * disk. Autovacuum is off, so that one run does not disturb the next.
  */
 public final class PostgresPrimary extends LatencyBenchDatabase {
     private final PostgresCluster lab;
@@ -19,10 +19,9 @@ public final class PostgresPrimary extends LatencyBenchDatabase {
 
     public static PostgresPrimary start(int rows) throws SQLException {
         PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0)
-                .withSetting("shared_buffers", "1GB")
+                .withSetting("shared_buffers", "128MB")
                 .withSetting("fsync", "on")
-                .withSetting("max_wal_size", "8GB")
-                .withSetting("checkpoint_timeout", "1h")
+                .withSetting("max_wal_size", "1GB")
                 .withSetting("autovacuum", "off"));
         PostgresPrimary primary = new PostgresPrimary(lab, rows);
         // Leave room for a second version of each account. Otherwise updated rows would move to other pages, and the

@@ -15,35 +15,33 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Simulates an application with a connection pool. Each transaction reads 5,000 rows by primary key range and updates
+ * Simulates an application with a connection pool. Each transaction reads a range of the primary key, and updates
  * one row. Not thread-safe.
  */
 final class SimulatedUsers implements AutoCloseable {
     private static final int CONNECTIONS = 16;
 
-    /** The rows that each transaction reads. That costs about 1 ms of CPU, like a long listing or a few joins. */
-    private static final int ROWS_READ = 5_000;
-
-    private static final int TRIAL_TRANSACTIONS = 1_000;
+    private static final int TRIAL_TRANSACTIONS = 4_000;
 
     private final ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);
     private final List<Session> sessions = new ArrayList<>();
 
-    private record Session(Connection connection, PreparedStatement read, PreparedStatement change)
+    private record Session(Connection connection, PreparedStatement read, PreparedStatement change, int rowsRead)
             implements OpenLoopLoad.Transaction {
-        static Session open(LatencyBenchDatabase primary) throws SQLException {
+        static Session open(LatencyBenchDatabase primary, int rowsRead) throws SQLException {
             Connection connection = primary.connect();
             connection.setAutoCommit(false);
             return new Session(
                     connection,
                     connection.prepareStatement("select sum(balance) from accounts where id > ? and id <= ?"),
-                    connection.prepareStatement("update accounts set balance = balance + 1 where id = ?"));
+                    connection.prepareStatement("update accounts set balance = balance + 1 where id = ?"),
+                    rowsRead);
         }
 
         @Override
         public void run() throws SQLException {
-            int account = ThreadLocalRandom.current().nextInt(ROWS_READ, LatencyBenchDatabase.ACCOUNTS);
-            read.setInt(1, account - ROWS_READ);
+            int account = ThreadLocalRandom.current().nextInt(rowsRead, LatencyBenchDatabase.ACCOUNTS);
+            read.setInt(1, account - rowsRead);
             read.setInt(2, account);
             try (ResultSet row = read.executeQuery()) {
                 row.next();
@@ -54,15 +52,15 @@ final class SimulatedUsers implements AutoCloseable {
         }
     }
 
-    SimulatedUsers(LatencyBenchDatabase primary) throws SQLException {
+    SimulatedUsers(LatencyBenchDatabase primary, int rowsRead) throws SQLException {
         for (int i = 0; i < CONNECTIONS; i++) {
-            sessions.add(Session.open(primary));
+            sessions.add(Session.open(primary, rowsRead));
         }
     }
 
     /**
      * Measures the server's maximum throughput without a bulk job, in transactions per second. Returns the median of
-     * several trials, each of which takes about a second.
+     * several trials.
      */
     double measureCapacity(int trials) throws InterruptedException, ExecutionException {
         List<Double> rates = new ArrayList<>();

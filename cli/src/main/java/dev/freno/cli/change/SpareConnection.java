@@ -31,8 +31,7 @@ final class SpareConnection implements AutoCloseable {
     }
 
     /** Returns the idle connection; null if there is none, or if the server has closed it while the job waited. */
-    @Nullable
-    Connection take() {
+    @Nullable Connection take() {
         Connection connection = idle.getAndSet(null);
         if (connection == null || isAlive(connection)) {
             return connection;

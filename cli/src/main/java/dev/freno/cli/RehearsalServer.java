@@ -19,7 +19,7 @@ import javax.net.ssl.SSLContext;
 
 /**
  * A stand-in for MariaDB on the loopback interface, with which {@link ChangeRehearsal} gets past the TLS handshake and
- * the login. It has no tables, and each of its variables but the isolation level is 0.
+ * the login. The stand-in has no tables. All server variables are 0, except for the isolation level.
  */
 final class RehearsalServer implements AutoCloseable {
     /** The greeting of protocol version 10. Its capabilities include TLS and authentication plugins. */
@@ -75,7 +75,7 @@ final class RehearsalServer implements AutoCloseable {
         if (!command.matches("(?is).(select|show).*")) {
             return List.of(OK);
         }
-        // The probe of a primary reads three columns by their position.
+        // Each result has at least three columns, because freno's probe of a primary reads columns 1 to 3.
         List<String> labels = new ArrayList<>(List.of("variable_name", "value", "position"));
         LABEL.matcher(command).results().forEach(label -> labels.add(label.group(1)));
         List<String> packets = new ArrayList<>(List.of(Character.toString(labels.size())));

@@ -57,7 +57,7 @@ final class UnknownTriggerCase {
         this.database = database;
         this.dice = dice;
         this.effect = schemaDice.pickElement(effects);
-        // Only a delete ends its recursion by itself.
+        // A trigger that deletes users runs out of rows, and so can do without a recursion guard.
         this.hasRecursionGuard = isPostgres && !(effect.deletesUsers() && schemaDice.chanceOneIn(2));
         List<String> schema = new ArrayList<>(TriggerTables.TABLES);
         schema.addAll(createTriggers(isPostgres, schemaDice));

@@ -80,7 +80,7 @@ final class ServerCheck {
 
     private static void explainOrPrepare(Connection connection, SqlTemplate statement) throws SQLException {
         String sql = statement.replacePlaceholders(alias -> "TRUE");
-        // To explain a change, MySQL and MariaDB run its constant subqueries, and lock the rows that those read.
+        // On MySQL and MariaDB, EXPLAIN of a change runs constant subqueries with row locks. PREPARE locks no row.
         if (!statement.isPostgres() && statement.containsKeyword(Set.of("SELECT")) && isPrepared(connection, sql)) {
             return;
         }
@@ -98,7 +98,7 @@ final class ServerCheck {
         }
     }
 
-    /** Returns false if the server rejects the statement, or cannot prepare it. {@code EXPLAIN} then tells which. */
+    /** Returns false if {@code PREPARE} fails, either because the statement is invalid or because the server cannot prepare it. */
     private static boolean isPrepared(Connection connection, String sql) throws SQLException {
         try {
             prepare(connection, sql);

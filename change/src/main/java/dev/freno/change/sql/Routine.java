@@ -27,10 +27,10 @@ public record Routine(
     /**
      * When a trigger runs.
      *
-     * @param updateOf the lower-case columns of {@code UPDATE OF}; empty if any update can fire the trigger, as it can
-     *     if one of those columns is generated
-     * @param hasRecursionGuard whether the trigger tests {@code pg_trigger_depth()}, and so may ignore the rows that a
-     *     trigger changes
+     * @param updateOf the lower-case columns of {@code UPDATE OF}; empty if any update can fire the trigger, which
+     *     is also the case if {@code UPDATE OF} names a generated column
+     * @param hasRecursionGuard whether the trigger tests {@code pg_trigger_depth()}, and so may do nothing when a
+     *     trigger, rather than the user's statement, changes the row
      */
     public record Firing(boolean isPerStatement, List<String> updateOf, boolean hasRecursionGuard) {
         static final Firing EACH_ROW = new Firing(false, List.of(), false);

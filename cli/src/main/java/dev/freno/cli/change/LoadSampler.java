@@ -69,7 +69,7 @@ final class LoadSampler {
         controller.recordBackgroundQuery(count.isRunning());
     }
 
-    /** Takes a sample, if one is due, while the job only waits for the count of its rows. */
+    /** Samples the active sessions, if a sample is due, while the job waits for the count of the matching rows. */
     void sampleDuringRowCount(TransactionRunner session) {
         controller.recordBackgroundQuery(true);
         if (nanosUntilInterval() == 0) {

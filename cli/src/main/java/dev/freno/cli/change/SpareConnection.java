@@ -40,7 +40,7 @@ final class SpareConnection implements AutoCloseable {
         return null;
     }
 
-    /** Unlike {@link Connection#isValid}, a statement passes its error on to the {@link KilledSessionDetector}. */
+    /** Runs a query, because {@link Connection#isValid} would hide the error from the {@link KilledSessionDetector}. */
     private static boolean isAlive(Connection connection) {
         try {
             int timeoutMillis = connection.getNetworkTimeout();

@@ -93,13 +93,15 @@ public final class ChunkSize {
         double overheadNanos = (double) Math.min(fixedNanos + variationNanos(), MAX_SPREAD_OF_FIXED_COST * fixedNanos);
         double allowedNanos = Math.max((double) targetTime.toNanos(), overheadNanos);
         double nanos = (double) Math.max(1, time.toNanos() - fixedNanos);
+        boolean isDense = changed > rows / 2;
         if (rows == 1) {
             nanosPerChange = GUESSED_NANOS_PER_CHANGE;
-        } else if (changed > rows / 2) {
+        } else if (isDense) {
             nanosPerChange = Math.max((nanos - overheadNanos) / changed, 0.9 * nanosPerChange);
         }
         ceiling = Math.min(MAX_ROWS, ceiling * CEILING_GROWTH);
-        double most = Math.min(ceiling, MAX_TIME_FACTOR * allowedNanos / nanosPerChange);
+        // The time of a chunk that has changed most of its rows already shows what such a chunk costs.
+        double most = isDense ? ceiling : Math.min(ceiling, MAX_TIME_FACTOR * allowedNanos / nanosPerChange);
         rows = (int) Math.max(1, Math.min(most, rows * Math.min(FASTEST_GROWTH, allowedNanos / nanos)));
     }
 

@@ -81,6 +81,17 @@ class ChunkSizeTest {
         assertThat(size.rowsPerChunk()).isBetween(50, 99);
     }
 
+    /** Regression: after one stall of the disk, chunks stayed small for 30 chunks, which is 15 s for a job that gives way. */
+    @Test
+    void chunkSizeRecoversQuicklyFromOneStall() {
+        for (int i = 0; i < 30; i++) {
+            size.adaptToLastChunk(
+                    i == 23 ? Duration.ofSeconds(2) : Duration.ofNanos(20_000L * size.rowsPerChunk()),
+                    size.rowsPerChunk());
+        }
+        assertThat(size.rowsPerChunk()).isEqualTo(5_000);
+    }
+
     @Test
     void slowRowsAreNotTakenForFixedOverhead() {
         for (int i = 0; i < 50; i++) {

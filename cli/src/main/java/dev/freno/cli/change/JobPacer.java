@@ -82,7 +82,7 @@ final class JobPacer {
      */
     void awaitRowCount(ChangeJob job, BackgroundRowCounter count) throws SQLException, InterruptedException {
         while (count.isWorthWaitingFor()) {
-            run.stop().runInterruptibly(() -> count.awaitEnd(LoadSampler.LEAST_INTERVAL));
+            run.stop().runInterruptibly(() -> count.awaitEnd(SpeedController.SHORTEST_SAMPLE_INTERVAL));
             if (load != null && count.isRunning()) {
                 load.sampleDuringRowCount(job.sessionBetweenSteps());
             }

@@ -14,8 +14,6 @@ import java.util.function.BiConsumer;
  * job itself, and also works behind a pooler with a single connection. Not thread-safe.
  */
 final class LoadSampler {
-    static final Duration LEAST_INTERVAL = Duration.ofMillis(20);
-
     private static final long LONGEST_INTERVAL_NANOS = Duration.ofMillis(250).toNanos();
 
     /** The interval is at least this multiple of the time of a sample, which grows with the number of sessions. */
@@ -43,7 +41,7 @@ final class LoadSampler {
      * requests that have queued behind the chunk are gone. An idle server needs no such sample.
      */
     void sampleBeforeCommit(Connection connection) throws SQLException {
-        if (!isRefused && controller.isApplicationNoticeable() && nanosUntilInterval() == 0) {
+        if (!isRefused && controller.isApplicationNoticeable() && isShortestIntervalOver()) {
             int sessions = countActiveSessions(connection);
             controller.recordSampleInChunk(sessions, takeTimeSinceLastSample());
             hasSampleOfChunk = true;
@@ -52,7 +50,7 @@ final class LoadSampler {
 
     /** Takes a sample unless the chunk has taken one, and returns how long the job must pause. */
     Duration sampleAfterChunk(TransactionRunner session, Duration chunkTime) {
-        if (!hasSampleOfChunk && (fastestSampleNanos == 0 || nanosUntilInterval() == 0)) {
+        if (!hasSampleOfChunk && (fastestSampleNanos == 0 || isShortestIntervalOver())) {
             sampleBetweenChunks(session, controller::recordSampleInChunk);
         }
         hasSampleOfChunk = false;
@@ -72,7 +70,7 @@ final class LoadSampler {
     /** Samples the active sessions, if a sample is due, while the job waits for the count of the matching rows. */
     void sampleDuringRowCount(TransactionRunner session) {
         controller.recordBackgroundQuery(true);
-        if (nanosUntilInterval() == 0) {
+        if (isShortestIntervalOver()) {
             sampleBetweenChunks(session, controller::recordSampleInPause);
         }
     }
@@ -84,7 +82,7 @@ final class LoadSampler {
 
     /** Returns how long a job that has paused for the given time may sleep before the next sample is due. */
     long nanosUntilSample(long pausedNanos) {
-        return Math.max(nanosUntilInterval(), SpeedController.SETTLING_TIME.toNanos() - pausedNanos);
+        return Math.max(nanosUntilInterval(controller.sampleIntervalInPause()), SpeedController.SETTLING_TIME.toNanos() - pausedNanos);
     }
 
     /** Takes a sample if one is due. */
@@ -94,9 +92,13 @@ final class LoadSampler {
         }
     }
 
-    private long nanosUntilInterval() {
+    private boolean isShortestIntervalOver() {
+        return nanosUntilInterval(SpeedController.SHORTEST_SAMPLE_INTERVAL) == 0;
+    }
+
+    private long nanosUntilInterval(Duration wanted) {
         long intervalNanos = Math.clamp(
-                INTERVAL_IN_SAMPLE_TIMES * fastestSampleNanos, LEAST_INTERVAL.toNanos(), LONGEST_INTERVAL_NANOS);
+                INTERVAL_IN_SAMPLE_TIMES * fastestSampleNanos, wanted.toNanos(), LONGEST_INTERVAL_NANOS);
         return Math.max(0, intervalNanos - (System.nanoTime() - sampledNanos));
     }
 

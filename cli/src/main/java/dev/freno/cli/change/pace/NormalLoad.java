@@ -31,6 +31,12 @@ final class NormalLoad {
     /** The estimate then rests on only this many samples, so that the surge is soon forgotten. */
     private static final double SAMPLES_AFTER_FALL = 10;
 
+    /** The estimate is settled from this many samples on, unless the load is changing. */
+    private static final double SETTLED_SAMPLES = 60;
+
+    /** Noise rarely moves {@link #recentMean} by more than this number of standard deviations of a sample. */
+    private static final double RECENT_NOISE = 0.25;
+
     private long allSamples;
     private double weight;
     private double mean;
@@ -59,6 +65,11 @@ final class NormalLoad {
     /** Returns on how many samples the estimate rests, where an old sample counts only in part. */
     double samples() {
         return Math.max(1, weight);
+    }
+
+    /** Whether further samples would hardly change the estimate. */
+    boolean isSettled() {
+        return weight >= SETTLED_SAMPLES && Math.abs(recentMean - mean) <= RECENT_NOISE * Math.sqrt(variance);
     }
 
     double sessions() {

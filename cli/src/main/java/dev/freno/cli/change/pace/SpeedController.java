@@ -45,6 +45,15 @@ public final class SpeedController {
     /** A sample shows the normal load if the job has paused for at least this time. */
     public static final Duration SETTLING_TIME = Duration.ofMillis(80);
 
+    /** The time between two samples while the normal load is not well known. */
+    public static final Duration SHORTEST_SAMPLE_INTERVAL = Duration.ofMillis(20);
+
+    /** The time between two samples in a pause otherwise. Each sample costs the server about as much as a request. */
+    private static final Duration USUAL_SAMPLE_INTERVAL = Duration.ofMillis(120);
+
+    /** Above this speed, pauses are so rare that they need all the samples that they can take. */
+    private static final double MOST_SPEED_WITH_LONG_PAUSES = 0.5;
+
     /** A job that makes no long pauses pauses for this time now and then, to measure the normal load. */
     private static final Duration MEASURING_PAUSE = Duration.ofMillis(500);
 
@@ -142,6 +151,11 @@ public final class SpeedController {
     /** Whether short statements come and go. A number that stays the same, such as that of one long report, is no queue. */
     public boolean isApplicationNoticeable() {
         return churn > NOTICEABLE_CHURN;
+    }
+
+    /** Returns the time between two samples during a pause. */
+    public Duration sampleIntervalInPause() {
+        return normal.isSettled() && speed < MOST_SPEED_WITH_LONG_PAUSES ? USUAL_SAMPLE_INTERVAL : SHORTEST_SAMPLE_INTERVAL;
     }
 
     private double toleratedSessions() {

@@ -19,7 +19,6 @@ final class SimulatedPrimary {
     private static final double SERVICE_TIME = 0.002;
     private static final double CHUNK_TIME = 0.05;
     private static final double COMMIT_TIME = 0.001;
-    private static final double SAMPLE_INTERVAL = 0.02;
     private static final double STALL_TIME = 0.02;
     private static final double TIME_BETWEEN_STALLS = 4;
 
@@ -68,6 +67,7 @@ final class SimulatedPrimary {
         private double lastSample = now;
         double workedTime;
         double pausedTime;
+        int samples;
 
         private Job(double fixedSpeed) {
             this.fixedSpeed = fixedSpeed;
@@ -84,7 +84,7 @@ final class SimulatedPrimary {
                 takeSample(controller::recordSampleInChunk);
                 return;
             }
-            double nextSample = now + SAMPLE_INTERVAL;
+            double nextSample = now + controller.sampleIntervalInPause().toNanos() / 1e9;
             if (phase == Phase.COMMITTING) {
                 workedTime += CHUNK_TIME;
                 double pause = fixedSpeed > 0
@@ -106,6 +106,7 @@ final class SimulatedPrimary {
             controller.recordWaitingSessions(waitingSessions);
             record.accept(sessions, toDuration(now - lastSample));
             lastSample = now;
+            samples++;
         }
     }
 
@@ -136,6 +137,7 @@ final class SimulatedPrimary {
         for (Job job : jobs) {
             job.workedTime = 0;
             job.pausedTime = 0;
+            job.samples = 0;
         }
         for (double end = now + seconds; now < end; ) {
             double until = now < stallEnd ? Math.min(end, stallEnd) : end;

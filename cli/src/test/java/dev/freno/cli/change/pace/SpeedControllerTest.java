@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.change.pace.SimulatedPrimary.Job;
 import java.time.Duration;
+import java.util.DoubleSummaryStatistics;
 import java.util.function.DoubleUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ class SpeedControllerTest {
     private static final Duration CHUNK = Duration.ofMillis(50);
     private static final int MINUTE = 60;
     private static final int HOUR = 3_600;
+    private static final DoubleUnaryOperator SURGE = time -> time > 20 && time < 40 ? 0.8 : 0.1;
 
     private static SimulatedPrimary twoCores(long seed, DoubleUnaryOperator utilisationAt) {
         return new SimulatedPrimary(seed, 2, utilisationAt);
@@ -68,15 +70,37 @@ class SpeedControllerTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
     void jobGivesWayDuringASurgeAndSoBeatsAFixedPauseOfTheSameSpeed(long seed) {
-        DoubleUnaryOperator surge = time -> time > 20 && time < 40 ? 0.8 : 0.1;
-        double alone = twoCores(seed, surge).runFor(MINUTE).takeP95();
-        SimulatedPrimary primary = twoCores(seed, surge);
+        double alone = twoCores(seed, SURGE).runFor(MINUTE).takeP95();
+        SimulatedPrimary primary = twoCores(seed, SURGE);
         Job job = primary.startControlledJob();
         double p95 = primary.runFor(MINUTE).takeP95();
 
         assertThat(p95).isLessThan(2 * alone);
-        assertThat(p95).isLessThan(p95BesideFixedSpeed(twoCores(seed, surge), job.shareOfTimeWorked()));
-        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.35);
+        assertThat(p95).isLessThan(p95BesideFixedSpeed(twoCores(seed, SURGE), job.shareOfTimeWorked()));
+    }
+
+    /** The share of a single run varies by chance between about 0.25 and 0.5. */
+    @Test
+    void jobIsFasterBeforeAndAfterASurge() {
+        DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
+        for (long seed = 1; seed <= 50; seed++) {
+            SimulatedPrimary primary = twoCores(seed, SURGE);
+            Job job = primary.startControlledJob();
+            primary.runFor(MINUTE);
+            shares.accept(job.shareOfTimeWorked());
+        }
+        assertThat(shares.getAverage()).isGreaterThan(0.35);
+        assertThat(shares.getMin()).isGreaterThan(0.2);
+    }
+
+    /** Regression: 50 samples a second cost a small server as much as the chunks of a job at a tenth of its speed. */
+    @Test
+    void slowJobTakesFewSamplesOnceItKnowsTheNormalLoad() {
+        SimulatedPrimary primary = twoCores(1, _ -> 0.6);
+        Job job = primary.startControlledJob();
+        primary.runFor(5);
+        primary.runFor(MINUTE);
+        assertThat(job.samples).isLessThan(15 * MINUTE);
     }
 
     @Test

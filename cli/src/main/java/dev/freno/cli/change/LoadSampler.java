@@ -23,7 +23,7 @@ final class LoadSampler {
 
     private final RunContext run;
     private final SessionCounter counter;
-    private final SpeedController controller = new SpeedController();
+    private final SpeedController controller;
     private long fastestSampleNanos;
     private long sampledNanos = System.nanoTime();
     private long nextWaitingCountNanos = System.nanoTime();
@@ -34,6 +34,7 @@ final class LoadSampler {
     LoadSampler(RunContext run) {
         this.run = run;
         this.counter = run.isPostgres() ? SessionCounter.POSTGRESQL : SessionCounter.MYSQL;
+        this.controller = new SpeedController(counter.sensitivity());
     }
 
     /**
@@ -82,7 +83,9 @@ final class LoadSampler {
 
     /** Returns how long a job that has paused for the given time may sleep before the next sample is due. */
     long nanosUntilSample(long pausedNanos) {
-        return Math.max(nanosUntilInterval(controller.sampleIntervalInPause()), SpeedController.SETTLING_TIME.toNanos() - pausedNanos);
+        return Math.max(
+                nanosUntilInterval(controller.sampleIntervalInPause()),
+                SpeedController.SETTLING_TIME.toNanos() - pausedNanos);
     }
 
     /** Takes a sample if one is due. */
@@ -97,8 +100,8 @@ final class LoadSampler {
     }
 
     private long nanosUntilInterval(Duration wanted) {
-        long intervalNanos = Math.clamp(
-                INTERVAL_IN_SAMPLE_TIMES * fastestSampleNanos, wanted.toNanos(), LONGEST_INTERVAL_NANOS);
+        long intervalNanos =
+                Math.clamp(INTERVAL_IN_SAMPLE_TIMES * fastestSampleNanos, wanted.toNanos(), LONGEST_INTERVAL_NANOS);
         return Math.max(0, intervalNanos - (System.nanoTime() - sampledNanos));
     }
 

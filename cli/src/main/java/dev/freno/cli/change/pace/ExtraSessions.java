@@ -12,9 +12,6 @@ final class ExtraSessions {
     /** The samples age by at most this time for each chunk, so that a job with long chunks also collects enough of them. */
     private static final double MOST_SECONDS_PER_SAMPLE = 0.5;
 
-    /** A sample counts up to this number of standard deviations, because a disk can also stall without the job. */
-    private static final double OUTLIER = 4;
-
     /** The weight of the newest sample in {@link #recentMean}, which detects a surge within a few chunks. */
     private static final double RECENT_WEIGHT = 0.125;
 
@@ -22,6 +19,7 @@ final class ExtraSessions {
     private static final double RECENT_NOISE = 0.8;
 
     private final NormalLoad normal;
+    private final double sensitivity;
     private double weight;
     private double mean;
     private double recentMean;
@@ -29,13 +27,15 @@ final class ExtraSessions {
     /** The normal load at the time of the samples. */
     private double meanNormal;
 
-    ExtraSessions(NormalLoad normal) {
+    /** @param sensitivity see {@link SessionCounter#sensitivity} */
+    ExtraSessions(NormalLoad normal, double sensitivity) {
         this.normal = normal;
+        this.sensitivity = sensitivity;
     }
 
     /** Records the number of active sessions during a chunk, and the time since the previous such sample. */
     void addSample(int sessions, double elapsedSeconds) {
-        double extra = Math.min(sessions - normal.sessions(), 1 + OUTLIER * Math.sqrt(normal.variance()));
+        double extra = normal.limitOutlier(sessions) - normal.sessions();
         if (normal.sessions() < meanNormal / 2) {
             // After a surge, its samples would keep the job slow for a minute.
             weight = 0;
@@ -52,8 +52,10 @@ final class ExtraSessions {
      */
     double estimate(double assumed) {
         double standardError = Math.sqrt(normal.variance() * (1 / weight + 1 / normal.samples()));
+        // Only the mean is corrected. A larger margin of error would slow a job that does no harm at all.
+        double corrected = mean / sensitivity;
         return Math.max(
-                Math.clamp(assumed, mean - standardError, mean + standardError),
+                Math.clamp(assumed, corrected - standardError, corrected + standardError),
                 recentMean - RECENT_NOISE * Math.sqrt(normal.variance()));
     }
 }

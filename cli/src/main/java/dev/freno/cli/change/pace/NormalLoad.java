@@ -37,6 +37,9 @@ final class NormalLoad {
     /** Noise rarely moves {@link #recentMean} by more than this number of standard deviations of a sample. */
     private static final double RECENT_NOISE = 0.25;
 
+    /** A sample counts up to this number of standard deviations. */
+    private static final double OUTLIER = 4;
+
     private long allSamples;
     private double weight;
     private double mean;
@@ -49,7 +52,8 @@ final class NormalLoad {
         longTermMean += (mean - longTermMean) * Math.min(1, elapsedSeconds / LONG_TERM_SECONDS);
     }
 
-    void addSample(int sessions) {
+    void addSample(int sample) {
+        double sessions = allSamples < FIRST_SAMPLES ? sample : limitOutlier(sample);
         allSamples++;
         recentMean += (sessions - recentMean) * Math.max(RECENT_WEIGHT, 1.0 / allSamples);
         boolean hasFallen = recentMean < mean / 2 - FALLEN_SESSIONS;
@@ -82,6 +86,11 @@ final class NormalLoad {
      */
     double limitSuddenRise(double sessions) {
         return Math.min(sessions, SUDDEN_FACTOR * longTermMean + SUDDEN_SESSIONS);
+    }
+
+    /** Returns a sample, or less if it is far above normal: a disk can stall, whether or not the job is working. */
+    double limitOutlier(int sample) {
+        return Math.min(sample, sessions() + 1 + OUTLIER * Math.sqrt(variance()));
     }
 
     double variance() {

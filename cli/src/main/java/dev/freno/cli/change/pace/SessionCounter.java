@@ -26,6 +26,11 @@ public enum SessionCounter {
                   OR pid IN (SELECT pid FROM pg_catalog.pg_locks WHERE NOT granted))""";
 
         @Override
+        public double sensitivity() {
+            return 1;
+        }
+
+        @Override
         public int countActive(Connection connection, int otherOwnSessions) throws SQLException {
             return Integer.parseInt(Sql.queryString(connection, ACTIVE_SESSIONS));
         }
@@ -42,6 +47,13 @@ public enum SessionCounter {
         private static final String WAITING_SESSIONS = """
                 SELECT COUNT(*) FROM information_schema.processlist
                 WHERE command LIKE 'Binlog Dump%' OR state = 'User lock' OR state LIKE 'Waiting for%lock'""";
+
+        // A session counts only during a statement, not for its whole transaction, so most of the queue behind a chunk
+        // is gone by the time of the sample. RATIONALE.md has the measurement.
+        @Override
+        public double sensitivity() {
+            return 0.5;
+        }
 
         @Override
         public int countActive(Connection connection, int otherOwnSessions) throws SQLException {
@@ -60,6 +72,9 @@ public enum SessionCounter {
             return value.matches("\\d{1,6}") ? Integer.parseInt(value) : 0;
         }
     };
+
+    /** Returns how much of a chunk's effect a count right after the chunk's statement shows, relative to PostgreSQL. */
+    public abstract double sensitivity();
 
     /**
      * Returns the number of sessions that are running a statement, or waiting within one. On PostgreSQL, sessions count for

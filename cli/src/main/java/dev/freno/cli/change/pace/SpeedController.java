@@ -79,7 +79,7 @@ public final class SpeedController {
     private static final double LEAST_SPEED_BESIDE_QUERY = 0.5;
 
     private final NormalLoad normal = new NormalLoad();
-    private final ExtraSessions extra = new ExtraSessions(normal);
+    private final ExtraSessions extra;
     private double speed = 1;
     private double seconds;
     private double lastChunkSeconds;
@@ -92,6 +92,11 @@ public final class SpeedController {
     private double recentSessions;
     private int waitingSessions;
     private boolean isBackgroundQueryRunning;
+
+    /** @param sensitivity see {@link SessionCounter#sensitivity} */
+    public SpeedController(double sensitivity) {
+        this.extra = new ExtraSessions(normal, sensitivity);
+    }
 
     /**
      * Records how many sessions of the application are active during a chunk, and adjusts the speed.
@@ -155,7 +160,9 @@ public final class SpeedController {
 
     /** Returns the time between two samples during a pause. */
     public Duration sampleIntervalInPause() {
-        return normal.isSettled() && speed < MOST_SPEED_WITH_LONG_PAUSES ? USUAL_SAMPLE_INTERVAL : SHORTEST_SAMPLE_INTERVAL;
+        return normal.isSettled() && speed < MOST_SPEED_WITH_LONG_PAUSES
+                ? USUAL_SAMPLE_INTERVAL
+                : SHORTEST_SAMPLE_INTERVAL;
     }
 
     private double toleratedSessions() {

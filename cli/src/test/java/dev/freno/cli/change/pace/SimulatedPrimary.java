@@ -43,6 +43,9 @@ final class SimulatedPrimary {
     /** Whether a job's samples include the other jobs, as on MySQL. */
     boolean countsOtherJobs;
 
+    /** The sensitivity that the controllers of new jobs assume. */
+    double sensitivity = 1;
+
     /** @param utilisationAt the share of the cores that the application needs, by time */
     SimulatedPrimary(long seed, int cores, DoubleUnaryOperator utilisationAt) {
         this.random = new SplittableRandom(seed);
@@ -58,7 +61,7 @@ final class SimulatedPrimary {
 
     /** A job that either follows a controller, or works a fixed share of the time. */
     final class Job {
-        final SpeedController controller = new SpeedController();
+        final SpeedController controller = new SpeedController(sensitivity);
         private final double fixedSpeed;
         private Phase phase = Phase.WORKING;
         private double nextEvent = now + CHUNK_TIME;

@@ -6,8 +6,10 @@ import dev.freno.cli.change.pace.SimulatedPrimary.Job;
 import java.time.Duration;
 import java.util.DoubleSummaryStatistics;
 import java.util.function.DoubleUnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the controller in simulated time. The seeds are fixed, so each run gives the same figures. */
@@ -112,14 +114,42 @@ class SpeedControllerTest {
         assertThat(job.shareOfTimeWorked()).isLessThan(0.2);
     }
 
-    @Test
-    void jobIsHardlySlowedByAnApplicationThatDoesNotSuffer() {
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, 0.85", "MYSQL, 0.75"})
+    void jobIsHardlySlowedByAnApplicationThatDoesNotSuffer(SessionCounter counter, double leastShare) {
         SimulatedPrimary primary = new SimulatedPrimary(1, 16, _ -> 0.3);
+        primary.sensitivity = counter.sensitivity();
         primary.diskSpeedBesideJob = 1;
         primary.poolSize = 64;
         Job job = primary.startControlledJob();
         primary.runFor(2 * MINUTE);
-        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.85);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(leastShare);
+    }
+
+    /** Regression: on MariaDB, jobs sped up beside an application that suffered. */
+    @Test
+    void lessSensitiveSamplesCountForMore() {
+        double[] shares = Stream.of(SessionCounter.POSTGRESQL, SessionCounter.MYSQL)
+                .mapToDouble(counter -> {
+                    SimulatedPrimary primary = twoCores(1, _ -> 0.25);
+                    primary.sensitivity = counter.sensitivity();
+                    Job job = primary.startControlledJob();
+                    primary.runFor(10 * MINUTE);
+                    return job.shareOfTimeWorked();
+                })
+                .toArray();
+        assertThat(shares[1]).isLessThan(0.75 * shares[0]);
+    }
+
+    /** Regression: one stall of the disk during a pause became a part of the normal load, and so hid the job's effect. */
+    @Test
+    void stallHardlyRaisesTheNormalLoad() {
+        NormalLoad normal = new NormalLoad();
+        for (int i = 0; i < 100; i++) {
+            normal.addSample(i % 2);
+        }
+        normal.addSample(64);
+        assertThat(normal.sessions()).isLessThan(0.55);
     }
 
     /** The pool is exhausted most of the time, so the count of sessions cannot rise, however long the queue gets. */
@@ -181,6 +211,7 @@ class SpeedControllerTest {
     void secondJobOnAnIdleMySqlServerIsNotTakenForTheApplication() {
         SimulatedPrimary primary = twoCores(1, _ -> 0.002);
         primary.countsOtherJobs = true;
+        primary.sensitivity = SessionCounter.MYSQL.sensitivity();
         Job first = primary.startControlledJob();
         primary.runFor(10.013);
         Job second = primary.startControlledJob();
@@ -247,7 +278,7 @@ class SpeedControllerTest {
 
     @Test
     void crowdSlowsAJobFromItsFirstChunk() {
-        SpeedController controller = new SpeedController();
+        SpeedController controller = new SpeedController(1);
         controller.recordSampleInChunk(60, CHUNK);
         assertThat(controller.pauseAfter(CHUNK)).isEqualTo(CHUNK.multipliedBy(9));
         assertThat(controller.pauseAfter(Duration.ofHours(1))).isEqualTo(Duration.ofSeconds(45));

@@ -70,7 +70,7 @@ final class UserLatencyBench extends Bench.RepeatedBench {
             names = "--sleep",
             paramLabel = "MS",
             split = ",",
-            defaultValue = "100,400",
+            defaultValue = "300,700,1600",
             description = "Fixed sleeps of the loop after each 10,000 keys (default: ${DEFAULT-VALUE}).")
     List<Integer> sleeps = List.of();
 
@@ -81,13 +81,13 @@ final class UserLatencyBench extends Bench.RepeatedBench {
     JobKind job = JobKind.BACKFILL;
 
     @Option(names = "--seconds", description = "How long each run is measured (default: ${DEFAULT-VALUE}).")
-    int seconds = 8;
+    int seconds = 15;
 
     @Option(
             names = "--rows",
             paramLabel = "N",
             description = "The size of the job's table, which no run may finish (default: ${DEFAULT-VALUE}).")
-    int rows = 1_500_000;
+    int rows = 2_500_000;
 
     @Option(
             names = "--reads",

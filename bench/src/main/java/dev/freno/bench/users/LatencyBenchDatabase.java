@@ -32,10 +32,14 @@ public abstract sealed class LatencyBenchDatabase implements AutoCloseable permi
         execute("create index orders_region on orders (region)");
     }
 
-    /** Inserts the orders with the keys from 0 to {@code count - 1}. */
+    /**
+     * Inserts the orders with the keys from 0 to {@code count - 1}. Their customers and regions are scattered. If the regions
+     * took turns, InnoDB would split and merge a page of their index for every third row of a small chunk.
+     */
     final void insertFirstOrders(int count) throws SQLException {
-        execute("insert into orders select n, mod(n, 50000), mod(n, 1000), 0, repeat('x', 40) from "
-                + numberSeriesSql(count));
+        String scattered = "mod(n * 1.0 * n, 1000003)";
+        execute("insert into orders select n, mod(%1$s, 50000), mod(%1$s, 1000), 0, repeat('x', 40) from %2$s"
+                .formatted(scattered, numberSeriesSql(count)));
     }
 
     /** Returns an SQL table expression whose column {@code n} holds the numbers from 0 to {@code count - 1}. */

@@ -84,12 +84,17 @@ public final class ProbeIntervals {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
-    /** Returns the interval between two probes of a metric. {@link ProbeSchedule} may lengthen or shorten it. */
-    public long metricIntervalNanos(int metric, long nowNanos) {
+    /**
+     * Returns the interval between two probes of a metric. {@link ProbeSchedule} may lengthen or shorten it.
+     *
+     * @param hasTrend see {@link ProbeSchedule#scheduleAfterProbe}
+     */
+    public long metricIntervalNanos(int metric, long nowNanos, boolean hasTrend) {
         // A bulk job that paces itself by the store's load (lag relative to threshold) needs fresh values. So ignore
         // the minimum pause between lag probes meanwhile; reading a replication position is cheap.
-        boolean skipsMinimumPause =
-                ServerSettings.measuresLagByPosition(config, metric) && demand.hasClientRequestedLoad(nowNanos);
+        boolean skipsMinimumPause = hasTrend
+                && ServerSettings.measuresLagByPosition(config, metric)
+                && demand.hasClientRequestedLoad(nowNanos);
         long pause = skipsMinimumPause
                 ? 0
                 : ServerSettings.of(config).minProbeInterval(metric).toNanos();

@@ -128,9 +128,15 @@ public final class ProbeSchedule {
      *
      * @param reading null if the probe gave no reading by itself
      * @param intervalNanos the present probe interval
+     * @param hasTrend false if the value never changes, so that more probes would not help a client that requests the load
      */
     public void scheduleAfterProbe(
-            int metric, @Nullable MetricReading reading, long askedNanos, long nowNanos, long intervalNanos) {
+            int metric,
+            @Nullable MetricReading reading,
+            long askedNanos,
+            long nowNanos,
+            long intervalNanos,
+            boolean hasTrend) {
         dueNanos[metric] = nextProbeSlotNanos(askedNanos, nowNanos, intervalNanos);
         if (reading == null) {
             return;
@@ -148,7 +154,8 @@ public final class ProbeSchedule {
         long cachedUntil = isBehind
                 ? value.atNanos()
                 : Math.min(value.atNanos() + settings.cache().toNanos(), latest);
-        long soonest = value.atNanos() + (nowNanos >= warmUpEndNanos ? allowedProbePauseNanos(metric, value) : 0);
+        long soonest =
+                value.atNanos() + (nowNanos >= warmUpEndNanos ? allowedProbePauseNanos(metric, value, hasTrend) : 0);
         dueNanos[metric] = Math.max(dueNanos[metric], Math.max(soonest, cachedUntil));
         if (intervalNanos <= settings.interval().toNanos()) {
             dueNanos[metric] = Math.min(dueNanos[metric], latest);
@@ -169,11 +176,12 @@ public final class ProbeSchedule {
      * freno needs frequent samples to compute the lag's trend: to predict the lag, or because a client has requested
      * the store's load.
      */
-    private long allowedProbePauseNanos(int metric, Value value) {
+    private long allowedProbePauseNanos(int metric, Value value, boolean hasTrend) {
         MetricSpec spec = metrics.get(metric);
         boolean isFarBelow = lagGrowsNoFasterThanClock(spec, value)
                 && value.value() <= LagTrend.HARMLESS_LAG_FRACTION * lowestThreshold(metric, value.atNanos());
-        return isFarBelow && !spec.foresight() && !demand.hasClientRequestedLoad(value.atNanos())
+        boolean needsTrend = spec.foresight() || (hasTrend && demand.hasClientRequestedLoad(value.atNanos()));
+        return isFarBelow && !needsTrend
                 ? Math.min(
                         nanosUntilThreshold(metric, value) / PAUSE_DIVISOR,
                         Math.min(settings.maxInterval().toNanos(), spec.freshnessNanos() / PAUSE_DIVISOR))

@@ -19,18 +19,29 @@ class ProbeScheduleTest {
     private static final long LATER = 5_000 * MILLI;
 
     private double lowestAsked = Double.POSITIVE_INFINITY;
+    private boolean isLoadRequested;
     private ProbeSchedule schedule = schedule(MetricUnitKind.AGE, false, Duration.ZERO);
 
     private ProbeSchedule schedule(MetricUnitKind measure, boolean foresight, Duration cache) {
         MetricSpec metric = new MetricSpec("default", 1, LATER, measure, foresight);
         ProbeSettings settings = new ProbeSettings(
                 Duration.ofNanos(INTERVAL), Duration.ofMillis(500), cache, Duration.ofSeconds(1), Duration.ZERO);
-        return new ProbeSchedule(List.of(metric), settings, now -> lowestAsked);
+        return new ProbeSchedule(List.of(metric), settings, new ProbeSchedule.RecentClientRequests() {
+            @Override
+            public double lowestThreshold(long nowNanos) {
+                return lowestAsked;
+            }
+
+            @Override
+            public boolean hasClientRequestedLoad(long nowNanos) {
+                return isLoadRequested;
+            }
+        });
     }
 
     /** Returns the delay until the next probe, after a probe that returned this value immediately. */
     private long waits(double value, long atNanos) {
-        schedule.scheduleAfterProbe(0, new Value(value, atNanos), atNanos, atNanos, INTERVAL);
+        schedule.scheduleAfterProbe(0, new Value(value, atNanos), atNanos, atNanos, INTERVAL, true);
         return schedule.nextProbeDueNanos(0) - atNanos;
     }
 
@@ -44,6 +55,16 @@ class ProbeScheduleTest {
         assertThat(waits(0, 0)).isEqualTo(INTERVAL);
         assertThat(waits(0, 500 * MILLI)).isEqualTo(INTERVAL);
         assertThat(waits(0, 1_100 * MILLI)).isEqualTo(500 * MILLI);
+    }
+
+    /** Regression: a job made freno probe a primary without replicas 20 times a second, for a lag that is always 0. */
+    @Test
+    void clientThatRequestsTheLoadCausesFrequentProbesOnlyWhereTheLagHasATrend() {
+        isLoadRequested = true;
+        assertThat(settledWaits(0)).isEqualTo(INTERVAL);
+
+        schedule.scheduleAfterProbe(0, new Value(0, LATER), LATER, LATER, INTERVAL, false);
+        assertThat(schedule.nextProbeDueNanos(0) - LATER).isEqualTo(500 * MILLI);
     }
 
     @Test
@@ -70,14 +91,14 @@ class ProbeScheduleTest {
         schedule = schedule(MetricUnitKind.AGE, true, Duration.ZERO);
         assertThat(settledWaits(0)).as("with foresight").isEqualTo(INTERVAL);
         schedule = schedule(MetricUnitKind.AGE, false, Duration.ZERO);
-        schedule.scheduleAfterProbe(0, new Value(0, 0), 0, 0, INTERVAL);
-        schedule.scheduleAfterProbe(0, new Value(0, LATER, true, null), LATER, LATER, INTERVAL);
+        schedule.scheduleAfterProbe(0, new Value(0, 0), 0, 0, INTERVAL, true);
+        schedule.scheduleAfterProbe(0, new Value(0, LATER, true, null), LATER, LATER, INTERVAL, true);
         assertThat(schedule.nextProbeDueNanos(0) - LATER).as("what may jump").isEqualTo(INTERVAL);
     }
 
     @Test
     void slowProbeSkipsMissedIntervalsAndStaysOnSchedule() {
-        schedule.scheduleAfterProbe(0, new Value(0.5, 0), 0, 120 * MILLI, INTERVAL);
+        schedule.scheduleAfterProbe(0, new Value(0.5, 0), 0, 120 * MILLI, INTERVAL, true);
         assertThat(schedule.nextProbeDueNanos(0)).isEqualTo(3 * INTERVAL);
     }
 
@@ -88,7 +109,7 @@ class ProbeScheduleTest {
         schedule.probeAt(0);
         assertThat(schedule.nextProbeDueNanos(0)).isEqualTo(LATER + 2_000 * MILLI);
         assertThat(schedule.isReadingCached(0, LATER)).isTrue();
-        schedule.scheduleAfterProbe(0, new Failure(ProbeFailureKind.QUERY, "", LATER), LATER, LATER, INTERVAL);
+        schedule.scheduleAfterProbe(0, new Failure(ProbeFailureKind.QUERY, "", LATER), LATER, LATER, INTERVAL, true);
         assertThat(schedule.nextProbeDueNanos(0) - LATER).isEqualTo(INTERVAL);
         assertThat(schedule.isReadingCached(0, LATER)).isFalse();
     }
@@ -111,7 +132,7 @@ class ProbeScheduleTest {
         assertThat(schedule.isReadingCached(0, 674 * MILLI)).isTrue();
         assertThat(schedule.isReadingCached(0, 675 * MILLI)).isFalse();
 
-        schedule.scheduleAfterProbe(0, new Value(0.1, LATER), LATER, LATER, 20 * INTERVAL);
+        schedule.scheduleAfterProbe(0, new Value(0.1, LATER), LATER, LATER, 20 * INTERVAL, true);
         assertThat(schedule.nextProbeDueNanos(0) - LATER).as("on standby").isEqualTo(1_000 * MILLI);
         schedule.probeAt(LATER + 10 * MILLI);
         assertThat(schedule.nextProbeDueNanos(0) - LATER).as("when it leads").isEqualTo(675 * MILLI);

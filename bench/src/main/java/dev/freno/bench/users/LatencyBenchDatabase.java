@@ -33,8 +33,8 @@ public abstract sealed class LatencyBenchDatabase implements AutoCloseable permi
     }
 
     /**
-     * Inserts the orders with the keys from 0 to {@code count - 1}. Their customers and regions are scattered. If the regions
-     * took turns, InnoDB would split and merge a page of their index for every third row of a small chunk.
+     * Inserts the orders with the keys from 0 to {@code count - 1}. Customers and regions are scattered. With regions
+     * in round-robin order, InnoDB would split and merge an index page for every third row of a small chunk.
      */
     final void insertFirstOrders(int count) throws SQLException {
         String scattered = "mod(n * 1.0 * n, 1000003)";

@@ -98,7 +98,7 @@ final class ServerCheck {
         }
     }
 
-    /** Returns false if {@code PREPARE} fails, either because the statement is invalid or because the server cannot prepare it. */
+    /** Returns false if the server rejects {@code PREPARE}: the statement is invalid, or of a kind that cannot be prepared. */
     private static boolean isPrepared(Connection connection, String sql) throws SQLException {
         try {
             prepare(connection, sql);

@@ -88,7 +88,7 @@ final class NormalLoad {
         return Math.min(sessions, SUDDEN_FACTOR * longTermMean + SUDDEN_SESSIONS);
     }
 
-    /** Returns a sample, or less if it is far above normal: a disk can stall, whether or not the job is working. */
+    /** Caps a count of sessions that is far above the normal load, because a disk can also stall without the job. */
     double limitOutlier(int sample) {
         return Math.min(sample, sessions() + 1 + OUTLIER * Math.sqrt(variance()));
     }

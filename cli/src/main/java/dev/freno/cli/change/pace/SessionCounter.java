@@ -48,8 +48,8 @@ public enum SessionCounter {
                 SELECT COUNT(*) FROM information_schema.processlist
                 WHERE command LIKE 'Binlog Dump%' OR state = 'User lock' OR state LIKE 'Waiting for%lock'""";
 
-        // A session counts only during a statement, not for its whole transaction, so most of the queue behind a chunk
-        // is gone by the time of the sample. RATIONALE.md has the measurement.
+        // Threads_running omits sessions between two statements of a transaction. Most statements that a chunk has
+        // delayed have ended before freno reads the variable. RATIONALE.md has the measurement.
         @Override
         public double sensitivity() {
             return 0.5;

@@ -51,7 +51,7 @@ public final class SpeedController {
     /** The time between two samples in a pause otherwise. Each sample costs the server about as much as a request. */
     private static final Duration USUAL_SAMPLE_INTERVAL = Duration.ofMillis(120);
 
-    /** Above this speed, pauses are so rare that they need all the samples that they can take. */
+    /** Above this speed, a job pauses so little that the normal load needs samples at the shortest interval. */
     private static final double MOST_SPEED_WITH_LONG_PAUSES = 0.5;
 
     /** A job that makes no long pauses pauses for this time now and then, to measure the normal load. */

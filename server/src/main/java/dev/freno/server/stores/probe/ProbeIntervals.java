@@ -85,9 +85,9 @@ public final class ProbeIntervals {
     }
 
     /**
-     * Returns the interval between two probes of a metric. {@link ProbeSchedule} may lengthen or shorten it.
+     * Returns the interval between two probes of a metric. {@link ProbeSchedule} may adjust the interval.
      *
-     * @param hasTrend see {@link ProbeSchedule#scheduleAfterProbe}
+     * @param hasTrend false for a constant metric, such as the lag of a primary without replicas
      */
     public long metricIntervalNanos(int metric, long nowNanos, boolean hasTrend) {
         // A bulk job that paces itself by the store's load (lag relative to threshold) needs fresh values. So ignore

@@ -128,7 +128,7 @@ public final class ProbeSchedule {
      *
      * @param reading null if the probe gave no reading by itself
      * @param intervalNanos the present probe interval
-     * @param hasTrend false if the value never changes, so that more probes would not help a client that requests the load
+     * @param hasTrend false for a constant metric, whose probes stay rare even while clients request the store's load
      */
     public void scheduleAfterProbe(
             int metric,

@@ -100,7 +100,7 @@ public final class ChunkSize {
             nanosPerChange = Math.max((nanos - overheadNanos) / changed, 0.9 * nanosPerChange);
         }
         ceiling = Math.min(MAX_ROWS, ceiling * CEILING_GROWTH);
-        // The limit of MAX_TIME_FACTOR is needed only where few rows match. Elsewhere, the measured time limits the size.
+        // MAX_TIME_FACTOR is needed only where few rows match. Elsewhere, the measured time limits the size.
         double most = isDense ? ceiling : Math.min(ceiling, MAX_TIME_FACTOR * allowedNanos / nanosPerChange);
         rows = (int) Math.max(1, Math.min(most, rows * Math.min(FASTEST_GROWTH, allowedNanos / nanos)));
     }

@@ -90,8 +90,9 @@ class BusyDatabaseIT extends BusyDatabaseContract {
     }
 
     /** Regression: MariaDB reported that the interrupted DELETE had found no rows, and the job skipped the chunk. */
-    @Test
-    void deleteThatTimesOutInTheOptimizerFailsInsteadOfSkippingItsRows() throws SQLException {
+    @ParameterizedTest
+    @ValueSource(strings = {"DELETE", "DELETE IGNORE", "DELETE LOW_PRIORITY QUICK"})
+    void deleteThatTimesOutInTheOptimizerFailsInsteadOfSkippingItsRows(String verb) throws SQLException {
         executeSql(
                 "CREATE TABLE links (a INT, b INT, c VARBINARY(255), KEY (b, c, a), KEY (c, b, a), PRIMARY KEY (a, b, c))",
                 "INSERT INTO links SELECT n, 0, 'a' FROM numbers");
@@ -99,8 +100,8 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 .mapToObj(n -> new RowKey(List.of(Integer.toString(n), "0", "61")))
                 .toList();
         try (Connection connection = connect()) {
-            ChangePlan plan =
-                    ChangePlan.of(connection, Dialect.of(connection), new ChangeTask.Delete("links", "true", null));
+            ChangeTask task = new ChangeTask.Statements(null, List.of(verb + " FROM links WHERE {chunk}"));
+            ChangePlan plan = ChangePlan.of(connection, Dialect.of(connection), task);
             Sql.execute(connection, "/*M! SET max_statement_time = 0.1 */");
             ChunkWriter.Request chunk = new ChunkWriter.Request(new ChunkRows.ByKeys(keys), 1_000, 1_000, null);
 

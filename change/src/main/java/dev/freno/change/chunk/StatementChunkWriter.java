@@ -7,6 +7,7 @@ import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.syntax.FromItem;
 import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.SqlStatement;
 import java.sql.Connection;
@@ -133,12 +134,22 @@ public final class StatementChunkWriter implements ChunkWriter {
                 && (rows instanceof ChunkRows.ByKeys || System.nanoTime() - began > SUSPICIOUS_NANOS)
                 && !statement.isPostgres()
                 && plan.key().isUnique();
-        return isSuspicious
-                        && statement.tokenEquals(1, "FROM")
-                        && statement.tree() instanceof SqlStatement.Delete delete
-                        && delete.isOnPlainTable()
-                ? execute(connection, statement.of(statement.replaceTokens(1, 1, delete.fromText())), rows)
-                : changed;
+        SqlTemplate confirmation = isSuspicious ? toMultiTableDelete(statement) : null;
+        return confirmation == null ? changed : execute(connection, confirmation, rows);
+    }
+
+    /** Rewrites a single-table {@code DELETE} in the multi-table syntax. Returns null if a statement has no such form. */
+    private static @Nullable SqlTemplate toMultiTableDelete(SqlTemplate statement) {
+        if (!statement.tokenEquals(0, "DELETE")
+                || !(statement.tree() instanceof SqlStatement.Delete delete)
+                || delete.fromItems().size() > 1
+                || delete.hasClausesAfterWhere()) {
+            return null;
+        }
+        FromItem item = delete.fromItems().get(0);
+        String target = item.alias() == null ? item.table() : item.qualifier();
+        String head = delete.verbText() + " " + target + " FROM " + delete.fromText();
+        return statement.of(statement.replaceTokens(0, delete.whereClause().start(), head));
     }
 
     private int execute(Connection connection, SqlTemplate statement, ChunkRows rows) throws SQLException {

@@ -66,24 +66,6 @@ public final class ChangeJob implements AutoCloseable {
         }
     }
 
-    /**
-     * The result of a dry run, whose changes were rolled back.
-     *
-     * @param rows the number of rows in the chunks that were tried
-     * @param changed the number of those rows that the job's first statement would change
-     * @param time the duration of the changes, without the rollback
-     * @param warnings descriptions of what would be slow on a large table, such as a table scan in each chunk
-     * @param examples a few matching rows, if the job has a single {@code WHERE} condition
-     * @param tables the number of rows that the tried chunks would change in each table
-     */
-    public record DryRunResult(
-            long rows,
-            long changed,
-            Duration time,
-            List<String> warnings,
-            List<String> examples,
-            List<TableRowCount> tables) {}
-
     private static final int VALIDATION_SECONDS = 5;
 
     private final ChangeTask task;
@@ -511,19 +493,7 @@ public final class ChangeJob implements AutoCloseable {
      */
     public DryRunResult dryRun() throws SQLException {
         try {
-            ChangePlan plan = connectAndPlan().plan();
-            CheckpointSetup checkpoint = CheckpointSetup.forDryRun(transactions, plan, options);
-            try {
-                return new DryRun(transactions, plan, trialSize, slowChunks).run(checkpoint.refusalIfStillMatching());
-            } catch (TriggerConfirmation.KeyListNeededException needed) {
-                transactions.rollback();
-                return new DryRun(
-                                transactions,
-                                Objects.requireNonNull(planned).withKeyList().plan(),
-                                trialSize,
-                                slowChunks)
-                        .run(checkpoint.refusalIfStillMatching());
-            }
+            return DryRun.tryJob(transactions, connectAndPlan(), options, trialSize, slowChunks);
         } finally {
             close();
         }

@@ -62,7 +62,7 @@ final class DryRun {
     private long changed;
     private long workedNanos;
 
-    DryRun(TransactionRunner transactions, ChangePlan plan, ChunkSize size, SlowChunks slowChunks) {
+    private DryRun(TransactionRunner transactions, ChangePlan plan, ChunkSize size, SlowChunks slowChunks) {
         this.size = size;
         this.slowChunks = slowChunks;
         this.transactions = transactions;
@@ -72,6 +72,24 @@ final class DryRun {
         this.tables = plan.initialTableRowCounts();
     }
 
+    /** Tries a job's chunks. If an unknown trigger makes a key list necessary, tries them again with that list. */
+    static DryRunResult tryJob(
+            TransactionRunner transactions,
+            PlannedJob planned,
+            ChangeJob.Options options,
+            ChunkSize size,
+            SlowChunks slowChunks)
+            throws SQLException {
+        String refusalIfStillMatching =
+                CheckpointSetup.forDryRun(transactions, planned.plan(), options).refusalIfStillMatching();
+        try {
+            return new DryRun(transactions, planned.plan(), size, slowChunks).run(refusalIfStillMatching);
+        } catch (TriggerConfirmation.KeyListNeededException needed) {
+            transactions.rollback();
+            return new DryRun(transactions, planned.withKeyList().plan(), size, slowChunks).run(refusalIfStillMatching);
+        }
+    }
+
     /**
      * Tries chunks at the start of the table. If those chunks change no row, also tries chunks from the middle of an
      * integer key's range.
@@ -79,7 +97,7 @@ final class DryRun {
      * @param refusalIfStillMatching see {@link CheckpointSetup}
      * @throws RefusedException if the storage engine of a changed table cannot roll back
      */
-    ChangeJob.DryRunResult run(String refusalIfStillMatching) throws SQLException {
+    private DryRunResult run(String refusalIfStillMatching) throws SQLException {
         Connection connection = transactions.connection();
         for (String table : plan.tables()) {
             String engine = dialect.findNonTransactionalEngine(connection, table);
@@ -115,8 +133,7 @@ final class DryRun {
                                 TransactionPurpose.CHANGE, open -> positionInMiddleOfTable(open, first)));
             }
         }
-        return new ChangeJob.DryRunResult(
-                rows, changed, Duration.ofNanos(workedNanos), List.copyOf(warnings), examples, tables);
+        return new DryRunResult(rows, changed, Duration.ofNanos(workedNanos), List.copyOf(warnings), examples, tables);
     }
 
     /** Lists the keys of all matching rows in memory, so that the dry run also detects a key list that is too long. */

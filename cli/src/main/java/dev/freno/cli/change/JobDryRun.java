@@ -1,6 +1,7 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
+import dev.freno.change.DryRunResult;
 import dev.freno.change.MatchingRowCounter;
 import dev.freno.change.RetryPolicy;
 import dev.freno.change.RowRateLimit;
@@ -34,7 +35,7 @@ final class JobDryRun {
      */
     RowTotals run() throws SQLException, InterruptedException {
         OptionalLong walPosition = leftovers.beforeTrial(job);
-        ChangeJob.DryRunResult trial = tryChunkWithRetries();
+        DryRunResult trial = tryChunkWithRetries();
         long keptWalBytes = leftovers.afterTrial(job, trial, walPosition);
         RowTotals tried = new RowTotals(trial.tables());
         view.printLine("Tried " + RowTotals.formatRows(trial.rows()) + " in "
@@ -47,7 +48,7 @@ final class JobDryRun {
     }
 
     /** Runs the dry run's chunk, and retries it like a real chunk after a statement timeout or a lock timeout. */
-    private ChangeJob.DryRunResult tryChunkWithRetries() throws SQLException, InterruptedException {
+    private DryRunResult tryChunkWithRetries() throws SQLException, InterruptedException {
         RetryPolicy retries = new RetryPolicy();
         while (true) {
             try {
@@ -64,7 +65,7 @@ final class JobDryRun {
         }
     }
 
-    private void printMatchCount(ChangeJob.DryRunResult trial, long keptWalBytes) throws InterruptedException {
+    private void printMatchCount(DryRunResult trial, long keptWalBytes) throws InterruptedException {
         run.stop().throwIfStopRequested();
         try {
             TableShare share = countRowsDespiteLocks();
@@ -107,7 +108,7 @@ final class JobDryRun {
      * Extrapolates the job's duration from the trial chunks, with the pauses of {@code --gentle} or {@code --max-rate}. The
      * estimate is a lower bound, because the trial did not commit.
      */
-    static String estimateDuration(ChangeJob.DryRunResult trial, long rows, ChangeSettings.TimingOptions timing) {
+    static String estimateDuration(DryRunResult trial, long rows, ChangeSettings.TimingOptions timing) {
         if (trial.changed() == 0) {
             return ".";
         }

@@ -1,6 +1,7 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
+import dev.freno.change.DryRunResult;
 import dev.freno.change.RetryPolicy;
 import dev.freno.change.StepResult;
 import dev.freno.change.sql.SqlFailure;
@@ -168,7 +169,7 @@ final class JobLeftovers {
     }
 
     /** Warns of an old snapshot, checks the right to vacuum, and returns the bytes of WAL that a dry run has written. */
-    long afterTrial(ChangeJob job, ChangeJob.DryRunResult trial, OptionalLong walPositionBefore)
+    long afterTrial(ChangeJob job, DryRunResult trial, OptionalLong walPositionBefore)
             throws SQLException, InterruptedException {
         OptionalLong walPosition = wal.readPositionIfKept(job);
         warn(job, trial.tables());

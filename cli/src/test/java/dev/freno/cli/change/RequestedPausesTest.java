@@ -2,7 +2,7 @@ package dev.freno.cli.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.ChangeJob.DryRunResult;
+import dev.freno.change.DryRunResult;
 import dev.freno.change.sql.TableRowCount;
 import dev.freno.change.sql.TableRowCount.Action;
 import dev.freno.cli.change.ChangeSettings.TimingOptions;

@@ -2,6 +2,7 @@ package dev.freno.client.jdbc;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
+import dev.freno.change.DryRunResult;
 import dev.freno.change.RowRateLimit;
 import dev.freno.change.StepResult;
 import dev.freno.change.plan.ChangeTask;
@@ -171,7 +172,7 @@ public final class ChunkedJob {
     public Trial tryOut(String... statements) throws SQLException, InterruptedException {
         throttler.awaitPermission(Duration.ZERO);
         try (ChangeJob run = createChangeJob(table, 0, statements)) {
-            ChangeJob.DryRunResult trial = run.dryRun();
+            DryRunResult trial = run.dryRun();
             return new Trial(trial.rows(), trial.changed(), trial.time(), trial.warnings());
         }
     }

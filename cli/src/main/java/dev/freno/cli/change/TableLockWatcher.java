@@ -40,6 +40,9 @@ final class TableLockWatcher implements AutoCloseable {
     /** The user is warned after this many failures in a row. A single one is normal during a failover. */
     private static final int FAILURES_BEFORE_WARNING = 3;
 
+    /** Only the role that has logged in may see and cancel its other sessions. This statement takes no snapshot. */
+    private static final String USE_LOGIN_ROLE = "SET LOCAL ROLE NONE";
+
     private final Database database;
     private final Supplier<List<OpenTransaction>> transactions;
     private final Duration chunkGrace;
@@ -113,14 +116,28 @@ final class TableLockWatcher implements AutoCloseable {
         }
     }
 
+    /**
+     * Behind a pooler, the reads that queue behind a migration soon take all server connections. So the watcher spends the
+     * time between two polls in an open transaction, which reserves one of them. It begins a new transaction after each
+     * poll, so that it starves no other client of a small pool, except while a migration waits.
+     */
     private void pollPostgres(Connection other, List<OpenTransaction> watched) throws SQLException {
+        boolean isMigrationWaiting = false;
         for (OpenTransaction transaction : watched) {
-            // Only the role that has logged in may see and cancel its other sessions.
-            Sql.execute(other, "SET LOCAL ROLE NONE");
+            Sql.execute(other, USE_LOGIN_ROLE);
             if (transaction.backend() instanceof ServerSession.PostgreSql backend && backend.blocksTableLock(other)) {
+                isMigrationWaiting = true;
                 cancelUnlessYoungChunk(other, transaction);
             }
-            other.rollback();
+        }
+        if (isMigrationWaiting) {
+            // Otherwise pg_stat_activity would stay the same until the end of the transaction.
+            Sql.queryString(other, "SELECT pg_stat_clear_snapshot()");
+            return;
+        }
+        other.rollback();
+        if (watched.stream().anyMatch(transaction -> transaction.session().isBehindPooler())) {
+            Sql.execute(other, USE_LOGIN_ROLE);
         }
     }
 

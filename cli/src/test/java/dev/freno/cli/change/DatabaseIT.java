@@ -183,6 +183,35 @@ class DatabaseIT {
         }
     }
 
+    /** Regression: the reads that queued behind a migration filled the pool, and freno could not cancel its query. */
+    @Test
+    @EnabledIf("isPoolerInstalled")
+    void longQueryBehindPgBouncerReservesAServerConnectionForItsCancellation() throws IOException, SQLException {
+        int port = FreePorts.allocate();
+        Database database = job("127.0.0.1:" + port, "");
+        String reserved = "select count(*) from pg_stat_activity where usename = 'job' and backend_xmin is null"
+                + " and state = 'idle in transaction' and state_change < clock_timestamp() - interval '50 ms'";
+        try (ChildProcess pooler = startPooler(port, 2);
+                JobSessions sessions = new JobSessions(database, ServerRolesIT.PACE, warning -> {})) {
+            Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
+            assertThat(pooler.isAlive()).isTrue();
+            try (Connection session = sessions.open()) {
+                Thread.ofVirtual().start(new FutureTask<>(() -> Sql.queryString(session, "SELECT pg_sleep(60)")));
+                Eventually.eventually(
+                        "a connection is reserved",
+                        Duration.ofSeconds(20),
+                        () -> lab.primary().queryLong(reserved) == 1);
+
+                try (Connection application = database.connect()) {
+                    assertThat(Sql.queryString(application, "SELECT 'served'")).isEqualTo("served");
+                }
+            } finally {
+                lab.primary()
+                        .execute("select pg_terminate_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'");
+            }
+        }
+    }
+
     /** A deferred trigger keeps the commit waiting for a lock until the cancellation has been tried. */
     @Test
     void cancellationDoesNotInterruptACommit() throws Exception {

@@ -81,7 +81,7 @@ class ChangeMySqlIT {
                 "--delete-from=found",
                 // Reads its own table, so the job needs a key list. Only the search has a timeout of an hour.
                 "--where=id <= (select * from (select avg(id) from found) mean)"
-                        + " and sleep(if(@@max_execution_time = 3600000, 12, 0)) = 0")) {
+                        + " and sleep(if(@@max_execution_time >= 3600000, 12, 0)) = 0")) {
             assertThat(job.awaitExit()).isZero();
             assertThat(job.out()).contains("key list", "Done: 1 row deleted").doesNotContain("retrying");
         }

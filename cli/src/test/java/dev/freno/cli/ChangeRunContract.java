@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -443,6 +444,29 @@ abstract class ChangeRunContract {
             }
             assertThat(output).contains("The job has not changed 1 locked row of orders yet.");
         }
+    }
+
+    /** Regression: on MySQL, the statement timeout came before the lock timeout, and the job never passed the locked row. */
+    @Test
+    void movePassesALockedRowAfterALongLockTimeout(@TempDir Path directory) throws SQLException {
+        execute("create table old_orders (id int primary key, total int)");
+        try (Connection holder = databases.connect("job")) {
+            TwinDatabases.execute(holder, List.of("begin", "select 1 from orders where id = 4 for update"));
+            try (FrenoProcess job = startChangeCommand(
+                    directory, "--lock-timeout=2s", "--delete-from=orders", "--move-to=old_orders", "--where=id > 0")) {
+                Eventually.eventually(
+                        "the job passes the row",
+                        Duration.ofSeconds(60),
+                        () -> job.out().contains("1 locked row"));
+                assertThat(job.out().lines().filter(line -> line.contains("retrying")))
+                        .first()
+                        .asString()
+                        .containsIgnoringCase("lock");
+                TwinDatabases.execute(holder, List.of("rollback"));
+                assertThat(job.awaitExit()).as(job.logs()).isZero();
+            }
+        }
+        assertThat(queryLong("select count(*) from old_orders")).isEqualTo(4);
     }
 
     private void addOrdersUpTo(int lastId) throws SQLException {

@@ -56,6 +56,9 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
      */
     private static final Duration MYSQL_IDLE_SESSION_TIMEOUT = Duration.ofMinutes(2);
 
+    /** MySQL ends a lock wait up to this long after the lock timeout. The statement timeout must not come first. */
+    private static final Duration MYSQL_LOCK_CHECK_INTERVAL = Duration.ofSeconds(1);
+
     /**
      * Sets {@code client_connection_check_interval}, so that PostgreSQL 14 and later end a statement within a second
      * after freno is killed. Older versions lack the setting, and servers on Windows reject it, so it is only set on
@@ -140,14 +143,14 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
                     case SEARCH -> SEARCH_TIMEOUT;
                     case COUNT -> COUNT_TIMEOUT;
                 };
-        Duration withLockWait = statementTimeout.plus(pace.lockTimeout());
+        Duration withLockWait = statementTimeout.plus(lockTimeout());
         boolean hasLockTimeout = purpose != TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT;
         SessionLimits limits = new SessionLimits(connection, statementTimeout, hasLockTimeout);
         Map<String, String> postgresIdentity = Map.of();
         if (database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
             postgresIdentity = setPostgresTimeouts(connection, withLockWait, hasLockTimeout);
         } else if (!limits.equals(sessionLimits)) {
-            setMySqlTimeouts(connection, statementTimeout, hasLockTimeout);
+            setMySqlTimeouts(connection, withLockWait, hasLockTimeout);
             if (purpose != TransactionPurpose.COUNT) {
                 sessionLimits = limits;
                 killSlowStatements(connection, withLockWait);
@@ -183,21 +186,21 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
 
     private void setMySqlTimeouts(Connection connection, Duration statementTimeout, boolean hasLockTimeout)
             throws SQLException {
-        long lockSeconds = lockTimeout().toSeconds();
-        long waitSeconds = hasLockTimeout ? lockSeconds : SEARCH_TIMEOUT.toSeconds();
+        long waitSeconds = (hasLockTimeout ? lockTimeout() : SEARCH_TIMEOUT).toSeconds();
         String lockTimeouts = "SET innodb_lock_wait_timeout = " + waitSeconds + ", lock_wait_timeout = " + waitSeconds;
         if (Database.isMariaDb(connection)) {
             // MariaDB before 10.3 lacks idle_transaction_timeout, so a versioned SQL comment sets it.
             Sql.execute(
                     connection,
-                    lockTimeouts + ", max_statement_time = " + (lockSeconds + statementTimeout.toMillis() / 1e3)
+                    lockTimeouts + ", max_statement_time = " + statementTimeout.toMillis() / 1e3
                             + " /*M!100300 , idle_transaction_timeout = " + IDLE_TRANSACTION_TIMEOUT.toSeconds()
                             + " */");
         } else {
             Sql.execute(
                     connection,
                     lockTimeouts + ", wait_timeout = " + MYSQL_IDLE_SESSION_TIMEOUT.toSeconds()
-                            + ", max_execution_time = " + statementTimeout.toMillis());
+                            + ", max_execution_time = "
+                            + statementTimeout.plus(MYSQL_LOCK_CHECK_INTERVAL).toMillis());
         }
     }
 

@@ -17,9 +17,11 @@ import dev.freno.change.sql.ChunkRows;
 import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.ErrorLocation;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.LockHolders;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.RowKey;
+import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.sql.TableRowCount;
@@ -62,6 +64,9 @@ final class DryRun {
     private long changed;
     private long workedNanos;
 
+    /** The error of the latest chunk that was left out because of a lock; null if there was none. */
+    private @Nullable SQLException lockTimeout;
+
     private DryRun(TransactionRunner transactions, ChangePlan plan, ChunkSize size, SlowChunks slowChunks) {
         this.size = size;
         this.slowChunks = slowChunks;
@@ -95,6 +100,7 @@ final class DryRun {
      * integer key's range.
      *
      * @param refusalIfStillMatching see {@link CheckpointSetup}
+     * @throws SQLException also if each of the chunks has hit the lock timeout
      * @throws RefusedException if the storage engine of a changed table cannot roll back
      */
     private DryRunResult run(String refusalIfStillMatching) throws SQLException {
@@ -132,6 +138,9 @@ final class DryRun {
                         transactions.runReadOnly(
                                 TransactionPurpose.CHANGE, open -> positionInMiddleOfTable(open, first)));
             }
+        }
+        if (rows == 0 && lockTimeout != null) {
+            throw lockTimeout;
         }
         return new DryRunResult(rows, changed, Duration.ofNanos(workedNanos), List.copyOf(warnings), examples, tables);
     }
@@ -190,6 +199,12 @@ final class DryRun {
             ChunkWriter.Result result =
                     writeChunk(writer, new ChunkWriter.Request(candidates, chunk.maxRows(), chunkRows, null));
             transactions.rollback();
+            if (result == null) {
+                warnings.add(("the dry run has left out rows, because another session has locked one of them. "
+                                + LockHolders.describe(transactions, key, null))
+                        .strip());
+                return chunk.after();
+            }
             changed += result.changed();
             tables = TableRowCount.sum(tables, result.tables());
             workedNanos += result.nanos();
@@ -198,10 +213,16 @@ final class DryRun {
         return chunk.after();
     }
 
-    private ChunkWriter.Result writeChunk(ChunkWriter writer, ChunkWriter.Request request) throws SQLException {
+    /** Returns null if the chunk has waited in vain for a lock. */
+    private ChunkWriter.@Nullable Result writeChunk(ChunkWriter writer, ChunkWriter.Request request)
+            throws SQLException {
         try {
             return TriggerConfirmation.writeChunk(transactions.connection(), plan, writer, request);
         } catch (SQLException failed) {
+            if (SqlFailure.of(failed).isLockTimeout()) {
+                lockTimeout = failed;
+                return null;
+            }
             throw ErrorLocation.attachChunkKeys(failed, key, request.rows());
         }
     }

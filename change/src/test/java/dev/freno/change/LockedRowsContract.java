@@ -29,7 +29,10 @@ interface LockedRowsContract {
         return database().createJob(task, () -> {
             Connection connection = database().connect();
             Sql.execute(
-                    connection, database().isPostgres() ? "SET lock_timeout = 20" : "SET innodb_lock_wait_timeout = 0");
+                    connection,
+                    database().isPostgres()
+                            ? "SET lock_timeout = 20"
+                            : "SET innodb_lock_wait_timeout = 0, lock_wait_timeout = 1");
             return connection;
         });
     }
@@ -39,6 +42,10 @@ interface LockedRowsContract {
         holder.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         holder.setAutoCommit(false);
         Sql.execute(holder, "SELECT 1 FROM " + rows + " FOR UPDATE");
+        if (!database().isPostgres()) {
+            // InnoDB shows the transactions of the previous test until nobody has asked for them for 0.1 s.
+            Sql.execute(holder, "DO SLEEP(0.11)");
+        }
         return holder;
     }
 
@@ -102,6 +109,20 @@ interface LockedRowsContract {
         }
 
         assertThat(database().countRows("tickets")).isEqualTo(100);
+    }
+
+    /** Regression: a dry run waited for as long as one row was locked. */
+    @Test
+    default void dryRunLeavesOutAChunkWithALockedRow() throws Exception {
+        createTickets();
+        try (Connection holder = lock("tickets WHERE id = 7");
+                ChangeJob job = createImpatientJob(new ChangeTask.Update("tickets", "n = n + 1", "true"))) {
+            DryRunResult trial = job.dryRun();
+
+            assertThat(trial.changed()).isEqualTo(200);
+            assertThat(trial.warnings()).singleElement().asString().contains("locked", "held by session");
+            holder.rollback();
+        }
     }
 
     @Test

@@ -201,7 +201,12 @@ final class LockedRows {
         }
         notices.onLockTimeout();
         transactions.rollBackOrDisconnect();
-        if (attempt == null || attempt.chunk().rows() == null || !transactions.hasOpenConnection()) {
+        if (attempt == null) {
+            // The search for a chunk's rows waits for no row lock.
+            notices.onCannotPostpone("a whole table is locked, for example by a migration");
+            return;
+        }
+        if (attempt.chunk().rows() == null || !transactions.hasOpenConnection()) {
             return;
         }
         if (attempt.origin() == Origin.POSTPONED) {

@@ -145,6 +145,22 @@ interface LockedRowsContract {
         assertThat(database().countRows("tickets")).isEqualTo(150);
     }
 
+    /** Regression: behind a lock that also blocks reads, the job gave no reason for its wait. */
+    @Test
+    default void jobSaysThatItWaitsForALockOnItsTable() throws Exception {
+        createTickets();
+        try (Connection holder = database().connect();
+                ChangeJob job = createImpatientJob(new ChangeTask.Update("tickets", "n = n + 1", "true"))) {
+            while (!(job.runNextStep() instanceof StepResult.ChunkDone done && done.chunks() > 0)) {
+                assertThat(job.describeLockedRows()).isEmpty();
+            }
+            holder.setAutoCommit(false);
+            Sql.execute(holder, database().isPostgres() ? "LOCK TABLE tickets" : "LOCK TABLES tickets WRITE");
+
+            assertThat(runUntilNotice(job, "cannot go on")).contains("a whole table is locked");
+        }
+    }
+
     @Test
     default void jobWhoseResultDependsOnTheOrderWaitsAndSaysWhy() throws Exception {
         createTickets();

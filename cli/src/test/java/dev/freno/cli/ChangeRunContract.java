@@ -464,6 +464,7 @@ abstract class ChangeRunContract {
                         .containsIgnoringCase("lock");
                 TwinDatabases.execute(holder, List.of("rollback"));
                 assertThat(job.awaitExit()).as(job.logs()).isZero();
+                assertThat(job.out()).contains("by the locks of other sessions");
             }
         }
         assertThat(queryLong("select count(*) from old_orders")).isEqualTo(4);

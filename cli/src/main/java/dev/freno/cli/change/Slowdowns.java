@@ -23,7 +23,8 @@ record Slowdowns(Map<Cause, Duration> times, String nearLimit) {
         NEAR_LIMIT("NearLimit"),
         MAX_RATE("MaxRate"),
         GENTLE("Gentle"),
-        VACUUM("Vacuum");
+        VACUUM("Vacuum"),
+        LOCKS("Locks");
 
         final String jsonField;
 
@@ -60,6 +61,7 @@ record Slowdowns(Map<Cause, Duration> times, String nearLimit) {
                     case MAX_RATE -> "--max-rate";
                     case GENTLE -> "--gentle";
                     case VACUUM -> "--vacuum";
+                    case LOCKS -> "the locks of other sessions";
                 };
     }
 

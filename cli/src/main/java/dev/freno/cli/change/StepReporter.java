@@ -113,6 +113,8 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
         run.sessions().onChunkFailed(failure);
         if (failure.isLockTimeout()) {
             status.onLockTimeout();
+            view.onSlowedDown(
+                    Slowdowns.Cause.LOCKS, run.sessions().lockTimeout().plus(pause));
         }
         run.stop().runInterruptibly(() -> {
             if (isWarningDue) {

@@ -33,12 +33,13 @@ class JsonResultPageTest {
             | `HeldSeconds` | number | how long the run waited for permission to write |
             | `SlowedSeconds` | number | how long the run paused although it was allowed to write |
             | `HeldBy` | string or `null` | the reason of the longest wait for permission, in words |
-            | `SlowedBy` | object | the parts of `SlowedSeconds`, in the next five fields |
+            | `SlowedBy` | object | the parts of `SlowedSeconds`, in the next six fields |
             | `Load` | number | pauses that gave way to the application on the primary |
             | `NearLimit` | number | pauses because the lag, retained WAL or `--max-busy` was close to its limit |
             | `MaxRate` | number | pauses for `--max-rate` |
             | `Gentle` | number | pauses for `--gentle` |
             | `Vacuum` | number | the time that `--vacuum` took |
+            | `Locks` | number | waits for a lock that ended with `--lock-timeout` |
             """;
 
     private static String describe(StopCause cause) {

@@ -69,6 +69,11 @@ final class ProgressPrinter implements ThrottleListener {
     private Duration held = Duration.ZERO;
     private Duration longestHold = Duration.ZERO;
     private String longestHoldReason = "";
+
+    /** The reason of the latest wait for a permission, and when that wait ended. */
+    private String lastHoldReason = "";
+
+    private long releasedMillis;
     private Slowdowns slowed = Slowdowns.NONE;
 
     /** The cause of the latest pause between two chunks, and when that pause ended. */
@@ -212,9 +217,11 @@ final class ProgressPrinter implements ThrottleListener {
             slowedMillis = clock.getAsLong();
         } else {
             held = held.plus(time);
+            lastHoldReason = WaitReasons.describeRefusal(why);
+            releasedMillis = clock.getAsLong();
             if (time.compareTo(longestHold) > 0) {
                 longestHold = time;
-                longestHoldReason = WaitReasons.describeRefusal(why);
+                longestHoldReason = lastHoldReason;
             }
         }
         refusal = null;
@@ -291,9 +298,16 @@ final class ProgressPrinter implements ThrottleListener {
     }
 
     private String describeCurrentSlowdown() {
-        boolean isShown = clock.getAsLong() - slowedMillis <= SHOWN_SLOWDOWN_MILLIS
-                && slowed.timeOf(lastSlowdown).toMillis() >= SHOWN_HOLD_MILLIS;
-        return isShown ? "  slowed " + slowed.describe(lastSlowdown) : "";
+        if (isRecentAndNoticeable(releasedMillis, held)) {
+            return "  slowed for " + formatDuration(held) + " by waits: " + lastHoldReason;
+        }
+        return isRecentAndNoticeable(slowedMillis, slowed.timeOf(lastSlowdown))
+                ? "  slowed " + slowed.describe(lastSlowdown)
+                : "";
+    }
+
+    private boolean isRecentAndNoticeable(long endMillis, Duration total) {
+        return clock.getAsLong() - endMillis <= SHOWN_SLOWDOWN_MILLIS && total.toMillis() >= SHOWN_HOLD_MILLIS;
     }
 
     private RowTotals sumRowTotalsOfAllJobs(Function<JobProgress, RowTotals> ofJob) {

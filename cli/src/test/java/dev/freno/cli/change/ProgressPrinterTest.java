@@ -108,6 +108,20 @@ class ProgressPrinterTest {
         assertThat(line()).doesNotContain("slowed");
     }
 
+    /** Regression: --max-busy held a job for most of the time, but each wait was too short for the progress line. */
+    @Test
+    void progressLineShowsTheSumOfShortHoldsWhileTheyLast() {
+        begin();
+        progressed(600, false);
+        now += 30_000;
+        for (int i = 0; i < 40; i++) {
+            view.waited(Duration.ofMillis(500), answer("db3", "busy"));
+        }
+        view.refreshProgress();
+        assertThat(printedText()).endsWith("/s  slowed for 20 s by waits: 4.2 sessions are at work on db3");
+        assertThat(line()).doesNotContain("slowed");
+    }
+
     @Test
     void summaryAndJsonNameEachCauseOfASlowJob() {
         begin();

@@ -71,7 +71,7 @@ class ChangeRunPostgresIT extends JobsCommandContract {
                 assertThat(job.awaitExit()).as(job.logs()).isZero();
                 assertThat(job.out())
                         .containsOnlyOnce(slotWarning)
-                        .containsOnlyOnce("session " + pid + " (job, report) has ")
+                        .containsOnlyOnce("session " + pid + " (job, report) has had a snapshot open ")
                         .contains("VACUUM (ANALYZE) public.\"Events\";\n");
             }
         } finally {

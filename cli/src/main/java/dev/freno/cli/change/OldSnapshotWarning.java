@@ -76,10 +76,9 @@ final class OldSnapshotWarning {
         if ((isOld || snapshot.equals(lastSnapshot)) && !snapshot.equals(reportedSnapshot)) {
             reportedSnapshot = snapshot;
             view.printLine("Warning: session " + session.get("id") + " ("
-                    + session.getOrDefault("name", "").replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ") + ") has "
-                    + (isOld
-                            ? "had a snapshot open for " + ProgressPrinter.formatDuration(age)
-                            : "an old snapshot open")
+                    + session.getOrDefault("name", "").replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ")
+                    + ") has had a snapshot open "
+                    + (isOld ? "for " + ProgressPrinter.formatDuration(age) : "while the job ran")
                     + ". Until it ends, " + (isPostgres ? "VACUUM" : "InnoDB")
                     + " cannot remove the dead rows that the job leaves, and queries can get slower.");
         }

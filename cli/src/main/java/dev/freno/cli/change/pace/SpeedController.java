@@ -51,11 +51,11 @@ public final class SpeedController {
     /** The time between two samples in a pause otherwise. Each sample costs the server about as much as a request. */
     private static final Duration USUAL_SAMPLE_INTERVAL = Duration.ofMillis(120);
 
-    /** Above this speed, a job pauses so little that the normal load needs samples at the shortest interval. */
-    private static final double MOST_SPEED_WITH_LONG_PAUSES = 0.5;
-
     /** A job that makes no long pauses pauses for this time now and then, to measure the normal load. */
     private static final Duration MEASURING_PAUSE = Duration.ofMillis(500);
+
+    /** This many samples in other pauses replace a measuring pause, which yields about as many. */
+    private static final int SAMPLES_OF_MEASUREMENT = 20;
 
     /**
      * A job makes no measuring pause before its chunks have taken this time. So a small job does not wait for one, and the
@@ -84,6 +84,8 @@ public final class SpeedController {
     private double seconds;
     private double lastChunkSeconds;
     private double nextMeasurementSeconds;
+    private boolean isInMeasuringPause;
+    private int samplesSinceMeasurement;
     private Duration workedTime = Duration.ZERO;
     private boolean hasMeasured;
     private long samples;
@@ -132,8 +134,12 @@ public final class SpeedController {
             return;
         }
         normal.addSample(sessions);
-        nextMeasurementSeconds =
-                seconds + Math.clamp(seconds, LEAST_SECONDS_BETWEEN_MEASUREMENTS, MOST_SECONDS_BETWEEN_MEASUREMENTS);
+        samplesSinceMeasurement++;
+        if (isInMeasuringPause || samplesSinceMeasurement >= SAMPLES_OF_MEASUREMENT) {
+            samplesSinceMeasurement = 0;
+            nextMeasurementSeconds = seconds
+                    + Math.clamp(seconds, LEAST_SECONDS_BETWEEN_MEASUREMENTS, MOST_SECONDS_BETWEEN_MEASUREMENTS);
+        }
         if (!hasMeasured && isApplicationNoticeable()) {
             hasMeasured = true;
             speed = Math.min(speed, CAUTIOUS_SPEED);
@@ -160,9 +166,7 @@ public final class SpeedController {
 
     /** Returns the time between two samples during a pause. */
     public Duration sampleIntervalInPause() {
-        return normal.isSettled() && speed < MOST_SPEED_WITH_LONG_PAUSES
-                ? USUAL_SAMPLE_INTERVAL
-                : SHORTEST_SAMPLE_INTERVAL;
+        return normal.isSettled() && !isInMeasuringPause ? USUAL_SAMPLE_INTERVAL : SHORTEST_SAMPLE_INTERVAL;
     }
 
     private double toleratedSessions() {
@@ -218,10 +222,10 @@ public final class SpeedController {
         workedTime = workedTime.plus(chunk);
         Duration pause =
                 Duration.ofNanos((long) (Math.min(chunk.toNanos(), LONGEST_CHUNK.toNanos()) * (1 / speed() - 1)));
-        boolean isMeasurementDue = workedTime.compareTo(SHORT_JOB) > 0
+        isInMeasuringPause = workedTime.compareTo(SHORT_JOB) > 0
                 && !isBackgroundQueryRunning
                 && isApplicationNoticeable()
                 && seconds >= nextMeasurementSeconds;
-        return isMeasurementDue && pause.compareTo(MEASURING_PAUSE) < 0 ? MEASURING_PAUSE : pause;
+        return isInMeasuringPause && pause.compareTo(MEASURING_PAUSE) < 0 ? MEASURING_PAUSE : pause;
     }
 }

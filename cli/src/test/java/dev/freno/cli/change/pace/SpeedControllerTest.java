@@ -105,6 +105,28 @@ class SpeedControllerTest {
         assertThat(job.samples).isLessThan(15 * MINUTE);
     }
 
+    /**
+     * Regression: each sample in the pause after a slow chunk postponed the measuring pause. A job that had overestimated the
+     * normal load at its start never corrected that, and ran almost as fast as a plain loop.
+     */
+    @Test
+    void singleSamplesInShortPausesDoNotReplaceTheMeasuringPause() {
+        SpeedController controller = new SpeedController(1);
+        int measuringPauses = 0;
+        for (int chunk = 1; chunk <= 20 * MINUTE; chunk++) {
+            controller.recordSampleInChunk(chunk % 2, CHUNK);
+            if (controller.pauseAfter(CHUNK).toMillis() >= 500) {
+                measuringPauses++;
+                for (int sample = 0; sample < 20; sample++) {
+                    controller.recordSampleInPause(sample % 2, SpeedController.SHORTEST_SAMPLE_INTERVAL);
+                }
+            } else if (chunk % 20 == 0) {
+                controller.recordSampleInPause(1, SpeedController.SETTLING_TIME);
+            }
+        }
+        assertThat(measuringPauses).isBetween(6, 12);
+    }
+
     @Test
     void jobGivesWayIfOnlyTheDiskIsShared() {
         SimulatedPrimary primary = new SimulatedPrimary(1, 8, _ -> 0.15);
@@ -114,16 +136,21 @@ class SpeedControllerTest {
         assertThat(job.shareOfTimeWorked()).isLessThan(0.2);
     }
 
+    /** The share of a single run varies by chance between about 0.5 and 0.93. */
     @ParameterizedTest
     @CsvSource({"POSTGRESQL, 0.85", "MYSQL, 0.75"})
     void jobIsHardlySlowedByAnApplicationThatDoesNotSuffer(SessionCounter counter, double leastShare) {
-        SimulatedPrimary primary = new SimulatedPrimary(1, 16, _ -> 0.3);
-        primary.sensitivity = counter.sensitivity();
-        primary.diskSpeedBesideJob = 1;
-        primary.poolSize = 64;
-        Job job = primary.startControlledJob();
-        primary.runFor(2 * MINUTE);
-        assertThat(job.shareOfTimeWorked()).isGreaterThan(leastShare);
+        DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
+        for (long seed = 1; seed <= 30; seed++) {
+            SimulatedPrimary primary = new SimulatedPrimary(seed, 16, _ -> 0.3);
+            primary.sensitivity = counter.sensitivity();
+            primary.diskSpeedBesideJob = 1;
+            primary.poolSize = 64;
+            Job job = primary.startControlledJob();
+            primary.runFor(2 * MINUTE);
+            shares.accept(job.shareOfTimeWorked());
+        }
+        assertThat(shares.getAverage()).isGreaterThan(leastShare);
     }
 
     /** Regression: on MariaDB, jobs sped up beside an application that suffered. */

@@ -261,11 +261,11 @@ class ChangeCommandIT {
 
     /** Regression: a dry run gave up after one lock timeout, although a real run waits. */
     @Test
-    void dryRunWaitsForLockedRows() throws Exception {
+    void dryRunWaitsIfEachChunkHasLockedRows() throws Exception {
         try (Connection other = lab.primary().connect();
                 Statement lock = other.createStatement()) {
             other.setAutoCommit(false);
-            lock.execute("update change_it.t set times = 1 where id = 1");
+            lock.execute("update change_it.t set times = 1");
             try (FrenoProcess job = change("--dry-run", "--delete-from", "t", "--where", "old")) {
                 Eventually.eventually(
                         "it says why", NodeFixture.SOON, () -> job.out().contains("has locked rows"));

@@ -77,7 +77,7 @@ final class DryRun {
         this.tables = plan.initialTableRowCounts();
     }
 
-    /** Tries a job's chunks. If an unknown trigger makes a key list necessary, tries them again with that list. */
+    /** Tries a job's chunks. If an unknown trigger makes a key list necessary, repeats the trial with a key list. */
     static DryRunResult tryJob(
             TransactionRunner transactions,
             PlannedJob planned,
@@ -213,7 +213,7 @@ final class DryRun {
         return chunk.after();
     }
 
-    /** Returns null if the chunk has waited in vain for a lock. */
+    /** Changes the rows of a chunk. Returns null if the chunk has hit the lock timeout. */
     private ChunkWriter.@Nullable Result writeChunk(ChunkWriter writer, ChunkWriter.Request request)
             throws SQLException {
         try {

@@ -117,9 +117,9 @@ final class TableLockWatcher implements AutoCloseable {
     }
 
     /**
-     * Behind a pooler, the reads that queue behind a migration soon take all server connections. So the watcher spends the
-     * time between two polls in an open transaction, which reserves one of them. It begins a new transaction after each
-     * poll, so that it starves no other client of a small pool, except while a migration waits.
+     * Behind a pooler, the reads that queue behind a migration soon take all server connections. The watcher therefore
+     * reserves a server connection, by keeping a transaction open between two polls. Unless a migration waits, each poll
+     * ends with a new transaction, so that the other clients of a small pool get their turn.
      */
     private void pollPostgres(Connection other, List<OpenTransaction> watched) throws SQLException {
         boolean isMigrationWaiting = false;

@@ -19,9 +19,12 @@ import math
 import os
 import signal
 import socket
+import threading
 import time
 import traceback
 from collections import defaultdict
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any, NamedTuple
 from urllib.parse import SplitResult, quote, unquote, urlsplit
 
@@ -31,8 +34,12 @@ _LOG = logging.getLogger("freno")
 _AGENT = f"freno-client/{__version__} Python"
 _SECONDS_TO_ANSWER = 2
 _SECONDS_PER_QUESTION = 3
+_SECONDS_TO_END_TURN = 0.5
+_SECONDS_BETWEEN_TURN_REQUESTS = 0.05  # prevents a busy loop if a node answers NO_TURN without waiting
+_SECONDS_BETWEEN_ROWS = 0.005  # blocks that follow each other this closely are a loop over rows
 _MOST_BYTES = 1 << 20
 _WRONG_REQUEST = (400, 401, 403)
+_PROCESS_TOKEN = os.urandom(8).hex()  # process ids repeat across hosts and containers
 
 # Idle connections, by process: after a fork, a child must not use those of its parent.
 _IDLE: dict[tuple[int, SplitResult], list[http.client.HTTPConnection]] = defaultdict(list)
@@ -49,14 +56,29 @@ class _Answer(NamedTuple):
     seconds_valid: float
 
 
+class _Turn(threading.local):
+    """The latest turn of the current thread."""
+
+    holder = ""  # the worker's id until the turn ends; a forked child has another id, and so inherits no turn
+    reusable_until = -math.inf
+    block_ended = -math.inf
+
+    def __reduce__(self) -> tuple[type[_Turn], tuple[()]]:
+        """Lets multiprocessing pickle a Permission. The copy holds no turn."""
+        return _Turn, ()
+
+    def is_reusable(self) -> bool:
+        return time.monotonic() < self.reusable_until and self.holder == _worker_id()
+
+
 class Permission:
     """Asks whether an app may write to a store, such as main1, which is short for mysql/main1, or postgresql/orders.
 
-    Threads can share it.
+    Threads can share it. Each thread is a worker that takes its own turns.
     """
 
-    def __init__(self, app: str, store: str, longest_wait: float = math.inf) -> None:
-        """After longest_wait, in seconds, wait() raises NotPermitted."""
+    def __init__(self, app: str, store: str, longest_wait: float = math.inf, *, low_priority: bool = False) -> None:
+        """After longest_wait, in seconds, wait() raises NotPermitted. With low_priority, other apps go first."""
         names = store.split("/") if "/" in store else ["mysql", store]
         if not app or not store:
             raise ValueError("freno: an app and a store need a name")
@@ -69,43 +91,103 @@ class Permission:
         urls = [url for url in os.environ.get("FRENO_URL", "").split(",") if url.strip()]
         self._nodes = [_node(url) for url in urls or ["http://localhost:9777"]]
         self._valid_until = -math.inf
+        self._priority = ["p=low"] if low_priority else []
+        self._turn = _Turn()
+        self._gets_turns = True  # false while freno answers a request for a turn with a plain permission
         self._understood = False
         self._told = ""
 
     def wait(self) -> None:
-        """Returns when the app may write. Call it outside of transactions: they would keep their locks meanwhile."""
+        """Ends this thread's previous turn, and returns when the thread may write its next chunk.
+
+        Call it outside of transactions: they would keep their locks meanwhile.
+        """
+        if self._turn.is_reusable():
+            return
         end = time.monotonic() + self._longest_wait
-        refusal = self._ask(0)
-        while refusal:
-            asked = time.monotonic()
-            if asked >= end:
-                raise NotPermitted(self._sentence(refusal))
-            refusal = self._ask(min(_SECONDS_PER_QUESTION, end - asked))
-            self._tell(refusal)
-            if refusal:  # a question a second, where freno answers at once
-                time.sleep(max(0, min(asked + 1, end) - time.monotonic()))
+        is_first = True
+        while (asked := time.monotonic()) < end:
+            wait = min(_SECONDS_PER_QUESTION, end - asked)
+            refusal = self._ask_for_turn(wait)
+            if refusal is None:
+                if not is_first:
+                    self._tell(None)
+                return
+            if not is_first or time.monotonic() - asked >= wait:  # else retry at once, perhaps on the next node
+                self._pause_after(refusal, asked, end)
+            is_first = False
+        refusal = self._check_plainly()  # the lack of a turn alone must not fail the job
+        if refusal:
+            raise NotPermitted(self._sentence(refusal))
+        self._tell(None)
+
+    @contextmanager
+    def turn(self) -> Iterator[None]:
+        """Waits like wait(), and ends the turn after the with block. A tight loop of short blocks shares one turn."""
+        is_loop = time.monotonic() - self._turn.block_ended < _SECONDS_BETWEEN_ROWS
+        self.wait()
+        try:
+            yield
+        finally:
+            if not (is_loop and self._turn.is_reusable()):
+                self.end_turn()
+            self._turn.block_ended = time.monotonic()
+
+    def end_turn(self) -> None:
+        """Ends this thread's turn, if it holds one, so that other workers need not wait for it. Never fails."""
+        holder, self._turn.holder = self._turn.holder, ""
+        if holder == _worker_id():
+            _get(self._nodes[0], f"{self._check}?worker={holder}&done", _SECONDS_TO_END_TURN)
 
     def retry_after(self) -> int | None:
-        """Does not wait. None if the app may write now, else the seconds after which to ask again."""
-        refusal = self._ask(0)
+        """Neither waits nor takes a turn. None if the app may write now, else the seconds after which to ask again."""
+        refusal = self._check_plainly()
         self._tell(refusal)
         if refusal is None:
             return None
         return int(refusal.retry_after if refusal.retry_after.isdigit() else 0) or _SECONDS_PER_QUESTION
 
-    def _ask(self, wait: float) -> _Answer | None:
-        """None if the app may write. A question that is wrong from the start is an error; later on it can be mended."""
+    def _pause_after(self, refusal: _Answer, asked: float, end: float) -> None:
+        """Reports a refusal, and limits the rate of requests where freno answers at once."""
+        lacks_turn = refusal.body.get("Reason") == "NO_TURN"
+        if not lacks_turn:
+            self._tell(refusal)
+        interval = _SECONDS_BETWEEN_TURN_REQUESTS if lacks_turn else 1
+        time.sleep(max(0, min(asked + interval, end) - time.monotonic()))
+
+    def _ask_for_turn(self, wait: float) -> _Answer | None:
+        """None if this thread may write, else the refusal."""
+        if not self._gets_turns and time.monotonic() < self._valid_until:
+            return None
+        worker = _worker_id()
+        self._turn.holder = ""
+        answer = self._ask([f"worker={worker}", f"wait={math.ceil(wait * 1000)}ms"], wait)
+        if answer.status != 200:
+            return answer
+        reuse_millis = answer.body.get("TurnReuseMillis")
+        self._gets_turns = isinstance(reuse_millis, int)
+        if isinstance(reuse_millis, int):
+            self._turn.holder, self._turn.reusable_until = worker, time.monotonic() + reuse_millis / 1000
+        return None
+
+    def _check_plainly(self) -> _Answer | None:
+        """None if the app may write, else the refusal."""
+        if time.monotonic() < self._valid_until:
+            return None
+        answer = self._ask([], 0)
+        return None if answer.status == 200 else answer
+
+    def _ask(self, parameters: list[str], wait: float) -> _Answer:
+        """Sends one check. A question that is wrong from the start is an error; later on it can be mended."""
         asked = time.monotonic()
-        if asked < self._valid_until:
-            return None
-        query = f"?wait={int(wait * 1000)}ms" if wait else ""
+        query = "&".join(parameters + self._priority)
         nodes = self._nodes
-        answer = _get(nodes[0], self._check + query, _SECONDS_TO_ANSWER + wait)
+        answer = _get(nodes[0], self._check + (query and f"?{query}"), _SECONDS_TO_ANSWER + wait)
         if answer.status == 200:
-            self._valid_until = asked + answer.seconds_valid
+            if "TurnReuseMillis" not in answer.body:
+                self._valid_until = asked + answer.seconds_valid
             self._understood = True
-            return None
-        if answer.status in _WRONG_REQUEST or answer.body.get("Reason") in ("NO_SUCH_STORE", "NO_APP"):
+        elif answer.status in _WRONG_REQUEST or answer.body.get("Reason") in ("NO_SUCH_STORE", "NO_APP"):
             if not self._understood:
                 raise NotPermitted(self._sentence(answer))
         elif answer.status in (0, 404):
@@ -124,6 +206,11 @@ class Permission:
 
     def _sentence(self, refusal: _Answer) -> str:
         return f"{self._app} must wait on {self._store}: {_why(refusal)}"
+
+
+def _worker_id() -> str:
+    """Names the current thread. A thread that reuses the identifier of a finished thread ends that thread's turn."""
+    return f"{_PROCESS_TOKEN}-{os.getpid()}-{threading.get_ident():x}"
 
 
 def _node(url: str) -> SplitResult:
@@ -147,7 +234,7 @@ def _get(node: SplitResult, target: str, timeout: float) -> _Answer:
     if connection.sock:
         connection.sock.settimeout(timeout)
     answer = _exchange(connection, node, target, timeout)
-    if answer.status != 200:
+    if answer.status != 200 and answer.body.get("Reason") != "NO_TURN":
         connection.close()  # another node behind the same address may know
     idle.append(connection)
     return answer

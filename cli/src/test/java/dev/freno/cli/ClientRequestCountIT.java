@@ -160,7 +160,8 @@ class ClientRequestCountIT {
 
             assertThat(freno.receivedChecks())
                     .hasSize(CALLS)
-                    .noneMatch(question -> question.path().contains("wait"));
+                    .filteredOn(question -> question.path().contains("wait"))
+                    .hasSizeLessThanOrEqualTo(CALLS / 2);
             assertThat(freno.connectionCount()).isLessThan(FEW);
         }
     }

@@ -1,6 +1,7 @@
 package dev.freno.bench;
 
 import dev.freno.lab.ChildProcess;
+import dev.freno.lab.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,7 +148,7 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
                                 table,
                                 "--where",
                                 condition)));
-        Optional<Path> archiver = ChildProcess.findExecutable("pt-archiver");
+        Optional<Path> archiver = Program.PT_ARCHIVER.find();
         if (archiver.isPresent() && server.databaseUrl().startsWith("mysql")) {
             tools.put(
                     "pt-archiver",

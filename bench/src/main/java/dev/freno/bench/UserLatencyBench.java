@@ -12,7 +12,7 @@ import dev.freno.bench.users.PostgresPrimary;
 import dev.freno.bench.users.ScenarioResults;
 import dev.freno.bench.users.SvgReport;
 import dev.freno.bench.users.TextReport;
-import dev.freno.lab.ChildProcess;
+import dev.freno.lab.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -171,9 +171,7 @@ final class UserLatencyBench extends Bench.RepeatedBench {
     }
 
     private Optional<Path> findArchiver(String server) {
-        return job == JobKind.PURGE && server.equals("mariadb")
-                ? ChildProcess.findExecutable("pt-archiver")
-                : Optional.empty();
+        return job == JobKind.PURGE && server.equals("mariadb") ? Program.PT_ARCHIVER.find() : Optional.empty();
     }
 
     /** Returns a label such as "freno 1.4.0" from what a launcher prints for {@code --version}. */

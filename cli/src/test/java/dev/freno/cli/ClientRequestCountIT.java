@@ -1,10 +1,10 @@
 package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.freno.cli.ConnectionCountingFreno.ReceivedCheck;
 import dev.freno.lab.ChildProcess;
+import dev.freno.lab.ProgramCondition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -105,7 +105,7 @@ class ClientRequestCountIT {
 
     /** Runs a job to its end, asserts that it logs nothing, and returns its standard output. */
     private List<String> run(String language, String job, ConnectionCountingFreno freno) throws IOException {
-        assumeTrue(ClientScriptRunner.canRunLanguage(language));
+        ProgramCondition.assumeInstalled(ClientScriptRunner.programsFor(language));
         try (ChildProcess program = jobs.start("job", language, job, List.of("FRENO_URL=" + freno.url()))) {
             assertThat(program.awaitSuccessfulExit(NodeUnderTest.SOON))
                     .as(program::logTail)

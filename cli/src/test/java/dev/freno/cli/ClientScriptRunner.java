@@ -3,6 +3,7 @@ package dev.freno.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.ChildProcess;
+import dev.freno.lab.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -68,14 +69,15 @@ final class ClientScriptRunner {
         }
     }
 
-    /** Whether the tools for a language are installed. The language is named as in the manual's code blocks. */
-    static boolean canRunLanguage(String language) {
+    /** Returns the programs that run the jobs of a language. The language is named as in the manual's code blocks. */
+    static List<Program> programsFor(String language) {
         return switch (language) {
-            case "python" -> ChildProcess.isInstalled("python3");
-            case "js" -> ChildProcess.isInstalled("node", "nodejs");
-            case "go" -> ChildProcess.isInstalled("go", "golang-go");
-            case "sh" -> ChildProcess.isInstalled("curl") && ChildProcess.isInstalled("pt-archiver", "percona-toolkit");
-            default -> ChildProcess.isInstalled(language);
+            case "python" -> List.of(Program.PYTHON);
+            case "ruby" -> List.of(Program.RUBY);
+            case "js" -> List.of(Program.NODE);
+            case "go" -> List.of(Program.GO);
+            case "sh" -> List.of(Program.CURL, Program.PT_ARCHIVER);
+            default -> throw new IllegalArgumentException("no program runs " + language);
         };
     }
 

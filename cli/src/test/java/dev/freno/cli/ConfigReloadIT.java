@@ -47,7 +47,9 @@ class ConfigReloadIT {
             node.awaitLeadership();
             replace(node, "\"one\"", "\"two\"");
             String pid = Long.toString(node.process().pid());
-            assertThat(new ProcessBuilder("kill", "-HUP", pid).start().waitFor())
+            assertThat(new ProcessBuilder("/bin/sh", "-c", "kill -HUP " + pid)
+                            .start()
+                            .waitFor())
                     .isZero();
             Eventually.eventually(
                     "a line",

@@ -43,8 +43,11 @@ class DocumentedDeletesIT {
     void documentedDeleteJobWaitsOutsideATransactionAndSurvivesALostConnection(String language, @TempDir Path directory)
             throws IOException {
         try (ChildProcess driver = ChildProcess.start(DRIVERS.get(language), directory.resolve("driver"))) {
-            assumeTrue(driver.awaitSuccessfulExit(NodeUnderTest.SOON)
-                    && driver.logTail().contains("here"));
+            assumeTrue(
+                    driver.awaitSuccessfulExit(NodeUnderTest.SOON)
+                            && driver.logTail().contains("here"),
+                    "the database driver for " + language
+                            + " is not installed; on Debian: apt-get install python3-pymysql ruby-mysql2 mariadb-client");
         }
         String name = "deletes_" + language;
         server.execute("create database " + name);

@@ -2,12 +2,13 @@ package dev.freno.cli;
 
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.Program;
+import dev.freno.lab.ProgramCondition;
 import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -237,7 +238,8 @@ class DocumentedJobsIT {
     private static void start(Job job, Situation situation) throws IOException {
         Run run = new Run(RUNS.size(), job, situation);
         RUNS.add(run);
-        if (ClientScriptRunner.canRunLanguage(job.language)) {
+        if (Program.describeMissing(ClientScriptRunner.programsFor(job.language))
+                .isEmpty()) {
             String url = situation.url(run.number);
             String token = situation == Situation.NO_LOGIN || situation == Situation.HELD
                     ? ""
@@ -304,7 +306,7 @@ class DocumentedJobsIT {
     }
 
     private static ChildProcess started(Run run) {
-        assumeTrue(ClientScriptRunner.canRunLanguage(run.job.language));
+        ProgramCondition.assumeInstalled(ClientScriptRunner.programsFor(run.job.language));
         return Objects.requireNonNull(STARTED.get(run));
     }
 

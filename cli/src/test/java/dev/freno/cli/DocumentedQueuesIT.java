@@ -1,12 +1,12 @@
 package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
+import dev.freno.lab.ProgramCondition;
 import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ class DocumentedQueuesIT {
     }
 
     private List<String> printed(String language, String text, String store) throws IOException {
-        assumeTrue(ClientScriptRunner.canRunLanguage(language));
+        ProgramCondition.assumeInstalled(ClientScriptRunner.programsFor(language));
         ClientScriptRunner jobs = ClientScriptRunner.withLongTimeouts(directory);
         try (MisbehavingServer freno = new MisbehavingServer();
                 ChildProcess job = jobs.start(

@@ -7,12 +7,13 @@ import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.LoginResolver;
-import dev.freno.lab.ChildProcess;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MySqlServer;
+import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.Program;
 import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.stores.probe.ServerException;
 import java.io.IOException;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("mysql")
 @Tag("slow")
+@NeedsProgram(Program.OPENSSL)
 class GeneratedLoginsIT {
     private static final long SEED = Long.getLong("logins.seed", 1);
     private static final int COUNT = Integer.getInteger("logins.count", 100);
@@ -96,7 +98,6 @@ class GeneratedLoginsIT {
 
     @BeforeAll
     static void createCertificates(@TempDir Path certificateDirectory) {
-        assumeThat(ChildProcess.isInstalled("openssl")).isTrue();
         certificates = LoginTestCertificates.create(certificateDirectory);
     }
 
@@ -151,10 +152,10 @@ class GeneratedLoginsIT {
     }
 
     @Test
+    @NeedsProgram(Program.MARIADB_CLIENT)
     void noLoginToMySqlOrMariaDbIsLessProtectedThanThatOfEitherClient() throws Exception {
         Path mysql = MYSQL_ROOT.resolve("bin/mysql");
         assumeThat(mysql).isExecutable();
-        assumeThat(ChildProcess.isInstalled("mariadb", "mariadb-client")).isTrue();
         String ca = "" + certificates.file("ca.pem");
         String certificate = "" + certificates.file("server.pem");
         String key = "" + certificates.file("server.key");
@@ -183,7 +184,7 @@ class GeneratedLoginsIT {
             MySqlLoginGenerator generator = new MySqlLoginGenerator(
                     certificates,
                     ports,
-                    List.of(mysql, ChildProcess.findExecutable("mariadb").orElseThrow()),
+                    List.of(mysql, Path.of(Program.MARIADB_CLIENT.path())),
                     loginPathFiles,
                     Path.of(mySql.queryText("select @@datadir"), "public_key.pem"));
             for (int i = 0; i < COUNT; i++) {

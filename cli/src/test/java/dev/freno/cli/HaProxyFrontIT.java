@@ -1,12 +1,13 @@
 package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ExtendWith(LogsOnFailure.class)
 @Tag("slow")
+@NeedsProgram(Program.HAPROXY)
 final class HaProxyFrontIT {
     static final Path CONFIG = FrenoProcess.PROJECT.resolve("packaging/haproxy.cfg");
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -55,7 +57,6 @@ final class HaProxyFrontIT {
 
     @BeforeAll
     static void start() throws IOException {
-        assumeThat(ChildProcess.isInstalled("haproxy")).isTrue();
         MariaDbCluster lab = SharedTestCluster.reset();
         group = new GroupFixture(directory, """
                 {"User": "%s", "Password": "%s", "MetricQuery": "select 0.25", "ThrottleThreshold": 1,
@@ -77,7 +78,7 @@ final class HaProxyFrontIT {
         }
         assertThat(text).doesNotContain("example.com", "bind :").contains("timeout check 10s");
         Path config = Files.writeString(directory.resolve("haproxy.cfg"), text);
-        String haproxy = ChildProcess.findExecutable("haproxy").orElseThrow().toString();
+        String haproxy = Program.HAPROXY.path();
         return ChildProcess.start(List.of(haproxy, "-db", "-f", config.toString()), directory.resolve("haproxy.log"));
     }
 

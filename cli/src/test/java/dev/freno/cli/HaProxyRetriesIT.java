@@ -1,13 +1,14 @@
 package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests which requests {@code packaging/haproxy.cfg} retries if a node receives the request and closes the connection
  * without a response.
  */
+@NeedsProgram(Program.HAPROXY)
 final class HaProxyRetriesIT {
     private final int port = FreePorts.allocate();
     private final List<HttpServer> nodes = new ArrayList<>();
@@ -42,7 +44,6 @@ final class HaProxyRetriesIT {
 
     @BeforeEach
     void start() throws IOException {
-        assumeThat(ChildProcess.isInstalled("haproxy")).isTrue();
         for (int node = 0; node < 3; node++) {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             server.createContext("/", this::closeWithoutResponse);

@@ -3,11 +3,12 @@ package dev.freno.cli;
 import static dev.freno.cli.NodeUnderTest.SOON;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * leader of three nodes loses its lease if it stalls for 250 ms, and then ends all waiting checks with HTTP 404.
  */
 @Tag("slow")
+@NeedsProgram(Program.HAPROXY)
 final class HaProxyWaitingIT {
     private static final String STEADY = "/check/app/mysql/steady";
     private static final String HELD = "/check/held/mysql/steady";
@@ -37,7 +39,6 @@ final class HaProxyWaitingIT {
     /** Regression: HAProxy timed out on a waiting check after 1.5 seconds. */
     @Test
     void longPollingChecksPassThroughHaProxyWithoutDelayingOtherChecks() throws IOException {
-        assumeThat(ChildProcess.isInstalled("haproxy")).isTrue();
         String template = Files.readString(HaProxyFrontIT.CONFIG);
         try (LocalNode node = startNode();
                 ChildProcess _ =

@@ -1,9 +1,9 @@
 package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.freno.lab.ChildProcess;
+import dev.freno.lab.ProgramCondition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +27,7 @@ class NodeClientIT {
     /** In Node.js 18, a job asked only ::1 for localhost, while freno listens on 127.0.0.1, and waited forever. */
     @Test
     void nodeJsClientTriesTheSecondIpAddressOfAHostName(@TempDir Path directory) throws IOException {
-        assumeTrue(ClientScriptRunner.canRunLanguage("js"));
+        ProgramCondition.assumeInstalled(ClientScriptRunner.programsFor("js"));
         ClientScriptRunner jobs = ClientScriptRunner.withLongTimeouts(directory);
         try (MisbehavingServer freno = new MisbehavingServer();
                 ChildProcess job = jobs.start(

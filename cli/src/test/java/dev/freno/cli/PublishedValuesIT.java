@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.Memcached;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,13 +16,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What readers of memcached see when the process that publishes is killed, frozen or stopped. */
 @ExtendWith(LogsOnFailure.class)
-@EnabledIf("dev.freno.lab.Memcached#isInstalled")
+@NeedsProgram(Program.MEMCACHED)
 @Tag("slow")
 class PublishedValuesIT {
     private static final String KEY = "freno/mysql/main";

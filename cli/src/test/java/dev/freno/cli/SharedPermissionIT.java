@@ -1,11 +1,11 @@
 package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.freno.lab.ChildProcess;
+import dev.freno.lab.ProgramCondition;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,7 +86,7 @@ class SharedPermissionIT {
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go"})
     void twoClientThreadsBothSwitchFromALeaderlessNodeToTheNextNode(String language) throws IOException {
-        assumeTrue(ClientScriptRunner.canRunLanguage(language));
+        ProgramCondition.assumeInstalled(ClientScriptRunner.programsFor(language));
         ClientScriptRunner jobs = ClientScriptRunner.withLongTimeouts(directory);
         HttpServer lost = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();

@@ -1,13 +1,14 @@
 package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.freno.cli.DocumentedCommandsIT.Block;
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
+import dev.freno.lab.Program;
+import dev.freno.lab.ProgramCondition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ final class Tutorial {
     }
 
     static void followOnPostgres(Path directory, DatabaseServer server, DatabaseAccount root) throws IOException {
-        assumeTrue(ChildProcess.isInstalled("psql", "postgresql"));
+        ProgramCondition.assumeInstalled(List.of(Program.PSQL));
         Tutorial tutorial = new Tutorial(directory, true);
         tutorial.environment.addAll(List.of(
                 "PGHOST=" + server.host(),
@@ -50,7 +51,7 @@ final class Tutorial {
     }
 
     static void followOnMariaDb(Path directory, DatabaseServer server, DatabaseAccount root) throws IOException {
-        assumeTrue(ChildProcess.isInstalled("mysql", "mariadb-client"));
+        ProgramCondition.assumeInstalled(List.of(Program.MYSQL_CLIENT));
         Files.writeString(
                 directory.resolve(".my.cnf"),
                 "[client]%nhost=%s%nport=%d%nuser=%s%npassword=%s%n"

@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A running child process that cannot outlive this JVM, even if the JVM is killed.
@@ -29,7 +27,6 @@ public final class ChildProcess implements AutoCloseable {
     /** The null device, used as an empty input or to discard the output of a process. */
     static final Path DEV_NULL = Path.of("/dev/null");
 
-    private static final Logger LOG = LoggerFactory.getLogger(ChildProcess.class);
     private static final int LOG_BYTES = 64 * 1024;
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
     private static final List<String> SYSTEM_DIRECTORIES = List.of("/usr/local/sbin", "/usr/sbin", "/sbin");
@@ -105,30 +102,13 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /** Searches for an executable on the PATH and in the sbin directories. */
-    public static Optional<Path> findExecutable(String name) {
+    static Optional<Path> findExecutable(String name) {
         String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
         return Stream.concat(Stream.of(path.split(":")), SYSTEM_DIRECTORIES.stream())
                 .filter(directory -> !directory.isEmpty())
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
                 .findFirst();
-    }
-
-    /** Returns whether a program is installed, and otherwise logs a warning with the command to install it. */
-    public static boolean isInstalled(String name) {
-        return isInstalled(name, name);
-    }
-
-    /** Returns whether a program is installed, and otherwise logs a warning that names its Debian package. */
-    public static boolean isInstalled(String name, String debianPackage) {
-        boolean installed = findExecutable(name).isPresent();
-        if (!installed) {
-            LOG.warn(
-                    "{} is not installed, and what needs it is left out; on Debian: apt-get install {}",
-                    name,
-                    debianPackage);
-        }
-        return installed;
     }
 
     public long pid() {

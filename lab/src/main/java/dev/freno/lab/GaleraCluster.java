@@ -7,30 +7,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Two MariaDB servers in a Galera cluster, both of which accept writes. They start with the same data, so that neither
  * needs a state transfer. The Galera library must be installed.
  */
 public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
-    private static final List<Path> PLACES =
-            List.of(Path.of("/usr/lib/galera/libgalera_smm.so"), Path.of("/usr/lib64/galera-4/libgalera_smm.so"));
-
     private GaleraCluster(MariaDbInstallation mariaDb, Path library) {
         super(new TemporaryDirectory(), "root", false);
         for (int id = 1; id <= 2; id++) {
             servers.add(new Node(id, mariaDb, library));
         }
-    }
-
-    /** Returns whether Galera is installed, and logs how to install it if not. */
-    public static boolean isInstalled() {
-        return library().isPresent() || ChildProcess.isInstalled("libgalera_smm.so", "galera-4");
-    }
-
-    private static Optional<Path> library() {
-        return PLACES.stream().filter(Files::exists).findFirst();
     }
 
     /**
@@ -41,8 +28,7 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
      */
     public static GaleraCluster start() {
         MariaDbInstallation mariaDb = MariaDbInstallation.findOrUnpack();
-        GaleraCluster cluster = new GaleraCluster(
-                mariaDb, library().orElseThrow(() -> new LabException("no libgalera_smm.so in " + PLACES)));
+        GaleraCluster cluster = new GaleraCluster(mariaDb, Path.of(Program.GALERA.path()));
         cluster.startAndCloseOnFailure(() -> {
             Path data = cluster.primary().data;
             mariaDb.initializeDataDirectory(data, cluster, DatabaseAccount.withRandomPassword("replicator"));

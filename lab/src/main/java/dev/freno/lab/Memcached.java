@@ -22,16 +22,9 @@ public final class Memcached extends ServerProcess implements AutoCloseable {
         start();
     }
 
-    /** Returns whether memcached is installed on this machine, and logs a warning if not. */
-    public static boolean isInstalled() {
-        return ChildProcess.isInstalled(NAME);
-    }
-
     @Override
     protected ChildProcess launch(int port) {
-        String path = ChildProcess.findExecutable(NAME)
-                .orElseThrow(() -> new LabException("memcached is not installed"))
-                .toString();
+        String path = Program.MEMCACHED.path();
         List<String> command = List.of(path, "-l", host(), "-p", "" + port, "-U", "0", "-m", "16", "-t", "2");
         return ChildProcess.start(
                 directory.isOwnedByRoot() ? ChildProcess.appendArguments(command, "-u", "root") : command,

@@ -59,12 +59,17 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
         return cluster;
     }
 
+    /** Returns the supported versions of PostgreSQL, newest first. */
+    static IntStream majorVersions() {
+        return IntStream.iterate(NEWEST, major -> major >= 13, major -> major - 1);
+    }
+
     /**
      * Finds the directory with {@code initdb} and {@code postgres}. Searches the per-version directories under
      * /usr/lib/postgresql and {@code -Dpostgresql.home}, and otherwise unpacks the newest version from the class path.
      */
     private static Path findBinaries(int version, PostgresDirectory files) {
-        return IntStream.iterate(NEWEST, major -> major >= 13, major -> major - 1)
+        return majorVersions()
                 .filter(major -> version == 0 || version == major)
                 .boxed()
                 .flatMap(major -> Stream.of("/usr/lib/postgresql", System.getProperty("postgresql.home", "/"))

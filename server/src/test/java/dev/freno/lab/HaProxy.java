@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * operation fails.
  */
 public final class HaProxy implements AutoCloseable {
-    private static final String NAME = "haproxy";
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int ANSWER_LIMIT_MILLIS = 30_000;
     private static final int START_ATTEMPTS = 10;
@@ -39,11 +38,6 @@ public final class HaProxy implements AutoCloseable {
     private HaProxy(HaProxyConfig config) {
         this.config = config;
         this.certificates = config.tls() ? Optional.of(LabCertificates.create(directory.path())) : Optional.empty();
-    }
-
-    /** Returns whether HAProxy is installed, and logs a message if not. */
-    public static boolean isInstalled() {
-        return ChildProcess.isInstalled(NAME);
     }
 
     /**
@@ -152,10 +146,8 @@ public final class HaProxy implements AutoCloseable {
 
     /** Starts HAProxy again on the same ports, after {@link #kill}. */
     public synchronized void restart() {
-        Path executable =
-                ChildProcess.findExecutable(NAME).orElseThrow(() -> new LabException(NAME + " is not installed"));
         program = ChildProcess.start(
-                List.of(executable.toString(), "-W", "-f", configFile().toString()),
+                List.of(Program.HAPROXY.path(), "-W", "-f", configFile().toString()),
                 directory.path().resolve("haproxy.log"));
         await("an answer", () -> !workerPid().isEmpty());
     }

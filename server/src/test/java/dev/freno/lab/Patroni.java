@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,7 +25,6 @@ public final class Patroni implements AutoCloseable {
     /** How long the leader lock of a dead primary stays valid. */
     public static final Duration TTL = Duration.ofSeconds(20);
 
-    private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final HttpClient client =
@@ -78,29 +76,8 @@ public final class Patroni implements AutoCloseable {
                         TTL.toSeconds(),
                         member.port,
                         files.path(),
-                        binaries().orElseThrow(() -> new LabException("PostgreSQL is not installed")),
+                        Path.of(Program.POSTGRES.path()).getParent(),
                         tags);
-    }
-
-    /** Returns whether Patroni and the programs that it needs are installed, and logs the missing one otherwise. */
-    public static boolean isInstalled() {
-        return ChildProcess.isInstalled("patroni")
-                && ChildProcess.isInstalled("etcd", "etcd-server")
-                && (binaries().isPresent() || ChildProcess.isInstalled("postgres", "postgresql"));
-    }
-
-    /**
-     * Returns the directory of Debian's newest PostgreSQL. The binaries in the lab's jars lack the programs that
-     * Patroni needs to clone a server.
-     */
-    private static Optional<Path> binaries() {
-        try (Stream<Path> versions = Files.list(VERSIONS)) {
-            return versions.map(version -> version.resolve("bin"))
-                    .filter(bin -> Files.isExecutable(bin.resolve("postgres")))
-                    .max(Path::compareTo);
-        } catch (IOException none) {
-            return Optional.empty();
-        }
     }
 
     /**
@@ -114,7 +91,7 @@ public final class Patroni implements AutoCloseable {
             String peers = "http://127.0.0.1:" + FreePorts.allocate();
             String clients = "http://127.0.0.1:" + cluster.etcdPort;
             cluster.programs.add(cluster.run(
-                    "etcd",
+                    Program.ETCD,
                     "--data-dir=" + cluster.files.path().resolve("etcd"),
                     "--listen-client-urls=" + clients,
                     "--advertise-client-urls=" + clients,
@@ -123,7 +100,7 @@ public final class Patroni implements AutoCloseable {
                     "--initial-cluster=default=" + peers));
             for (Member member : cluster.members) {
                 cluster.programs.add(
-                        cluster.run("patroni", cluster.config(member).toString()));
+                        cluster.run(Program.PATRONI, cluster.config(member).toString()));
             }
             cluster.members.forEach(member -> cluster.awaitRunning(member.number));
             return cluster;
@@ -137,10 +114,8 @@ public final class Patroni implements AutoCloseable {
         return files.path().resolve("member" + member.number + ".yml");
     }
 
-    private ChildProcess run(String program, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(ChildProcess.findExecutable(program)
-                .orElseThrow(() -> new LabException(program + " is not installed"))
-                .toString()));
+    private ChildProcess run(Program program, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(program.path()));
         command.addAll(List.of(arguments));
         return files.startProgram(command, files.path().resolve(program + ".log"));
     }
@@ -205,7 +180,8 @@ public final class Patroni implements AutoCloseable {
 
     /** Starts a killed member again. It rejoins as a standby of the current primary. */
     public void restart(int member) {
-        programs.set(member + 1, run("patroni", config(members.get(member)).toString()));
+        programs.set(
+                member + 1, run(Program.PATRONI, config(members.get(member)).toString()));
         awaitRunning(member);
     }
 

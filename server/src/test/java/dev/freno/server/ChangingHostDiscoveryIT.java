@@ -10,6 +10,8 @@ import dev.freno.lab.HaProxyConfig;
 import dev.freno.lab.HaProxyConfig.Server;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.sources.FakeProxySqlPoolTable;
@@ -26,10 +28,9 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Tests host discovery whose list changes because a replica lags, or because a server has become the primary. */
-@EnabledIf("dev.freno.lab.HaProxy#isInstalled")
+@NeedsProgram(Program.HAPROXY)
 @Tag("slow")
 class ChangingHostDiscoveryIT {
     private static final List<String> STORES = List.of("haproxy", "proxysql", "vitess");

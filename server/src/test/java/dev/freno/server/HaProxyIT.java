@@ -8,6 +8,8 @@ import dev.freno.lab.HaProxy;
 import dev.freno.lab.HaProxyConfig;
 import dev.freno.lab.HaProxyConfig.Server;
 import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.group.MovableMoments;
 import java.io.IOException;
@@ -21,14 +23,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import tools.jackson.databind.JsonNode;
 
 /**
  * A node that takes its hosts from a real HAProxy. The hosts are one database server on several loopback addresses, so
  * that all have the same port, as the hosts of a store do.
  */
-@EnabledIf("dev.freno.lab.HaProxy#isInstalled")
+@NeedsProgram(Program.HAPROXY)
 @Tag("slow")
 class HaProxyIT {
     private static final String POOL = "main_ro";

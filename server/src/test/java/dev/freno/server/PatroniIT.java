@@ -3,7 +3,9 @@ package dev.freno.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
+import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.Patroni;
+import dev.freno.lab.Program;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -29,7 +31,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * times, and the log shows the timings.
  */
 @Tag("slow")
-@EnabledIf("dev.freno.lab.Patroni#isInstalled")
+@NeedsProgram({Program.PATRONI, Program.ETCD, Program.POSTGRES})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PatroniIT {
     private static final Logger LOG = LoggerFactory.getLogger(PatroniIT.class);

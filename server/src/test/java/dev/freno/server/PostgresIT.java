@@ -7,8 +7,10 @@ import dev.freno.lab.ChildProcess;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.LogicalSlotConsumer;
+import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
+import dev.freno.lab.Program;
 import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.LocalNode.JsonResponse;
 import java.io.IOException;
@@ -28,7 +30,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
@@ -37,7 +38,7 @@ import tools.jackson.databind.JsonNode;
  * Tests freno's answers during incidents in a real PostgreSQL cluster. {@code -Dpostgresql=14} selects another version
  * than the lab's default.
  */
-@EnabledIf("isPoolerInstalled")
+@NeedsProgram(Program.PGBOUNCER)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class PostgresIT {
@@ -57,10 +58,6 @@ class PostgresIT {
     private static LocalNode node;
     private static ChildProcess pooler;
     private static int poolerPort;
-
-    static boolean isPoolerInstalled() {
-        return ChildProcess.isInstalled("pgbouncer");
-    }
 
     @BeforeAll
     static void start() throws IOException {
@@ -160,8 +157,7 @@ class PostgresIT {
                 unix_socket_dir =
                 """.formatted(
                         lab.primary().port(), poolerPort, folder.resolve("users.txt")));
-        List<String> command = new ArrayList<>(
-                List.of(ChildProcess.findExecutable("pgbouncer").orElseThrow().toString(), settings.toString()));
+        List<String> command = new ArrayList<>(List.of(Program.PGBOUNCER.path(), settings.toString()));
         if (System.getProperty("user.name").equals("root")) {
             command.addAll(0, List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
         }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,13 +17,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the plugins in {@code packaging/pt-archiver} with the real Percona tools and a real node. */
-@EnabledIf("isInstalled")
+@NeedsProgram(Program.PT_ARCHIVER)
 @Tag("slow")
 class PtArchiverIT {
     private static final int ROWS = 250;
@@ -38,10 +39,6 @@ class PtArchiverIT {
 
     private static MariaDbCluster lab;
     private static LocalNode node;
-
-    static boolean isInstalled() {
-        return ChildProcess.isInstalled("pt-archiver", "percona-toolkit");
-    }
 
     @BeforeAll
     static void start() {

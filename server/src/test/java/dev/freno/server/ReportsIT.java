@@ -3,12 +3,12 @@ package dev.freno.server;
 import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -152,14 +151,11 @@ class ReportsIT {
 
     /** Regression: promtool reported two metric names that violated the Prometheus naming rules. */
     @Test
+    @NeedsProgram(Program.PROMTOOL)
     void prometheusMetricsPassPromtool(@TempDir Path directory) throws Exception {
-        Optional<Path> promtool = ChildProcess.findExecutable("promtool");
-        assumeThat(promtool)
-                .as("promtool is not installed; on Debian: apt-get install prometheus")
-                .isPresent();
         Path page = Files.writeString(directory.resolve("metrics"), node.text("/metrics"));
         Path complaints = directory.resolve("complaints");
-        Process check = new ProcessBuilder(promtool.orElseThrow().toString(), "check", "metrics")
+        Process check = new ProcessBuilder(Program.PROMTOOL.path(), "check", "metrics")
                 .redirectInput(page.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(complaints.toFile())

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.FreePorts;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode.JsonResponse;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests metrics from outside the database. A real Prometheus scrapes a page, which freno also reads as JSON. */
+@NeedsProgram(Program.PROMETHEUS)
 class SignalsIT {
     @TempDir
     private static Path directory;
@@ -54,7 +57,7 @@ class SignalsIT {
         int web = FreePorts.allocate();
         prometheus = ChildProcess.start(
                 List.of(
-                        "prometheus",
+                        Program.PROMETHEUS.path(),
                         "--config.file=" + config,
                         "--storage.tsdb.path=" + directory.resolve("data"),
                         "--web.listen-address=127.0.0.1:" + web),

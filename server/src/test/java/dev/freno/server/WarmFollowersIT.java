@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.Memcached;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +17,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
  * Tests how followers probe, and how checks are answered across a change of leader, with three complete nodes and real
  * replication.
  */
-@EnabledIf("dev.freno.lab.Memcached#isInstalled")
+@NeedsProgram(Program.MEMCACHED)
 @Tag("slow")
 class WarmFollowersIT {
     private static final String STORE = "main";

@@ -14,7 +14,9 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
+import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.Program;
 import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +35,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -45,10 +46,6 @@ class DatabaseIT {
                     + " current_setting('idle_in_transaction_session_timeout'))";
 
     private PostgresCluster lab;
-
-    static boolean isPoolerInstalled() {
-        return ChildProcess.isInstalled("pgbouncer");
-    }
 
     @BeforeAll
     void start() {
@@ -104,7 +101,7 @@ class DatabaseIT {
      * job had ended.
      */
     @Test
-    @EnabledIf("isPoolerInstalled")
+    @NeedsProgram(Program.PGBOUNCER)
     void timeoutsOfAJobDoNotLeakToOtherPgBouncerClients() throws IOException, SQLException {
         int port = FreePorts.allocate();
         try (ChildProcess pooler = startPooler(port, 1)) {
@@ -126,7 +123,7 @@ class DatabaseIT {
 
     /** The backend of a transaction differs from the process id that the pooler reports at login. */
     @Test
-    @EnabledIf("isPoolerInstalled")
+    @NeedsProgram(Program.PGBOUNCER)
     void stoppingAJobBehindPgBouncerCancelsItsQueryAndPreventsItsCommit() throws IOException, SQLException {
         int port = FreePorts.allocate();
         Database database = job("127.0.0.1:" + port, "");
@@ -152,7 +149,7 @@ class DatabaseIT {
 
     /** The checks of a script run in auto-commit mode, in which a pooler does not reveal the statement's backend. */
     @Test
-    @EnabledIf("isPoolerInstalled")
+    @NeedsProgram(Program.PGBOUNCER)
     void queryOfAnOrdinaryRoleBehindPgBouncerGivesWayToAMigration() throws IOException, SQLException {
         int port = FreePorts.allocate();
         Database database = job("127.0.0.1:" + port, "");
@@ -185,7 +182,7 @@ class DatabaseIT {
 
     /** Regression: the reads that queued behind a migration filled the pool, and freno could not cancel its query. */
     @Test
-    @EnabledIf("isPoolerInstalled")
+    @NeedsProgram(Program.PGBOUNCER)
     void longQueryBehindPgBouncerReservesAServerConnectionForItsCancellation() throws IOException, SQLException {
         int port = FreePorts.allocate();
         Database database = job("127.0.0.1:" + port, "");
@@ -419,8 +416,7 @@ class DatabaseIT {
                 unix_socket_dir =
                 """.formatted(
                         lab.primary().port(), poolSize, port, folder.resolve("users.txt")));
-        List<String> command = new ArrayList<>(
-                List.of(ChildProcess.findExecutable("pgbouncer").orElseThrow().toString(), settings.toString()));
+        List<String> command = new ArrayList<>(List.of(Program.PGBOUNCER.path(), settings.toString()));
         if (System.getProperty("user.name").equals("root")) {
             command.addAll(0, List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
         }

@@ -18,6 +18,8 @@ import dev.freno.lab.Eventually;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.GaleraCluster;
 import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
@@ -32,7 +34,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The servers and sessions of a job on MariaDB. */
 class ServerRolesIT {
@@ -225,7 +226,7 @@ class ServerRolesIT {
     /** Regression: the job printed "No replicas" on a Galera cluster. */
     @Test
     @Tag("slow")
-    @EnabledIf("dev.freno.lab.GaleraCluster#isInstalled")
+    @NeedsProgram(Program.GALERA)
     void jobOnAGaleraNodeReliesOnFlowControl() throws IOException, SQLException {
         try (GaleraCluster galera = GaleraCluster.start();
                 Watcher job = new Watcher(root(galera, galera.primary().address()))) {

@@ -1,9 +1,10 @@
 package dev.freno.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.freno.lab.ChildProcess;
+import dev.freno.lab.Program;
+import dev.freno.lab.ProgramCondition;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
@@ -50,25 +51,23 @@ class ClientsIT {
     /** A client under test: its source file, the job that uses it, and the program that runs the job. */
     enum Client {
         /** Runs in the JVM of this test. */
-        JAVA("", "", "java", "openjdk-25-jdk-headless"),
-        SHELL("shell/freno-wait", "job.sh", "curl", "curl", "sh", "job.sh"),
-        PYTHON("python/freno.py", "job.py", "python3", "python3", "python3", "job.py"),
-        RUBY("ruby/freno.rb", "job.rb", "ruby", "ruby", "ruby", "job.rb"),
-        NODE("node/freno.mjs", "job.mjs", "node", "nodejs", "node", "job.mjs"),
-        GO("go/freno.go", "job.go", "go", "golang-go", "./job"),
-        PT_ARCHIVER("../packaging/pt-archiver/Freno.pm", "job.pl", "pt-archiver", "percona-toolkit", "perl", "job.pl");
+        JAVA("", "", List.of()),
+        SHELL("shell/freno-wait", "job.sh", List.of(Program.CURL), "sh", "job.sh"),
+        PYTHON("python/freno.py", "job.py", List.of(Program.PYTHON), "python3", "job.py"),
+        RUBY("ruby/freno.rb", "job.rb", List.of(Program.RUBY), "ruby", "job.rb"),
+        NODE("node/freno.mjs", "job.mjs", List.of(Program.NODE), "node", "job.mjs"),
+        GO("go/freno.go", "job.go", List.of(Program.GO), "./job"),
+        PT_ARCHIVER("../packaging/pt-archiver/Freno.pm", "job.pl", List.of(Program.PT_ARCHIVER), "perl", "job.pl");
 
         private final String file;
         private final String job;
-        private final String program;
-        private final String debianPackage;
+        private final List<Program> programs;
         private final List<String> command;
 
-        Client(String file, String job, String program, String debianPackage, String... command) {
+        Client(String file, String job, List<Program> programs, String... command) {
             this.file = file;
             this.job = job;
-            this.program = program;
-            this.debianPackage = debianPackage;
+            this.programs = programs;
             this.command = List.of(command);
         }
     }
@@ -97,7 +96,7 @@ class ClientsIT {
             MOCKS.add(new MockFreno(FIRST_PORT == 0 ? 0 : FIRST_PORT + i));
         }
         for (Client client : Client.values()) {
-            boolean isInstalled = ChildProcess.isInstalled(client.program, client.debianPackage);
+            boolean isInstalled = Program.describeMissing(client.programs).isEmpty();
             if (isInstalled && client != Client.JAVA) {
                 copy(CLIENTS.resolve(client.file));
                 copy(JOBS.resolve(client.job));
@@ -221,9 +220,8 @@ class ClientsIT {
     @ParameterizedTest
     @MethodSource("runs")
     void everyClientBehavesAsTheCaseTableSpecifies(Run run) throws InterruptedException, ExecutionException {
-        Future<List<String>> differences = RUNS.get(run);
-        assumeTrue(differences != null);
-        assertThat(differences.get()).as(run.toString()).isEmpty();
+        ProgramCondition.assumeInstalled(run.client().programs);
+        assertThat(RUNS.get(run).get()).as(run.toString()).isEmpty();
     }
 
     /** The versions inside the clients' source files are checked through the {@code User-Agent} header of each case. */

@@ -7,6 +7,8 @@ import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.LabCertificates;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.GroupSecret;
@@ -20,11 +22,10 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code packaging/haproxy.cfg} in front of nodes that restrict anonymous access. */
-@EnabledIf("dev.freno.lab.HaProxy#isInstalled")
+@NeedsProgram(Program.HAPROXY)
 class LoadBalancerIT {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
     private static final String CHECK = "/check/app/mysql/ok";
@@ -45,7 +46,7 @@ class LoadBalancerIT {
                 .replace("freno2.example.com:9777", leader.toString())
                 .replace("freno3.example.com:9777", "127.0.0.1:" + FreePorts.allocate());
         Path config = Files.writeString(directory.resolve("haproxy.cfg"), text);
-        String haproxy = ChildProcess.findExecutable("haproxy").orElseThrow().toString();
+        String haproxy = Program.HAPROXY.path();
         return ChildProcess.start(List.of(haproxy, "-db", "-f", config.toString()), directory.resolve("haproxy.log"));
     }
 

@@ -10,6 +10,8 @@ import dev.freno.lab.FreePorts;
 import dev.freno.lab.HaProxy;
 import dev.freno.lab.HaProxyConfig;
 import dev.freno.lab.HaProxyConfig.Server;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.net.FetchException;
@@ -29,11 +31,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hosts from a real HAProxy. */
-@EnabledIf("dev.freno.lab.HaProxy#isInstalled")
+@NeedsProgram(Program.HAPROXY)
 class HaProxySourceIT {
     private static final String POOL = "main";
     private static final DatabaseAccount ACCOUNT = new DatabaseAccount("stats", "pa55-of-haproxy");

@@ -2,10 +2,11 @@ package dev.freno.server.features.alerts;
 
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.FreePorts;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.server.InProcessRaftGroup;
 import dev.freno.server.LocalNode;
 import dev.freno.server.LocalNode.JsonResponse;
@@ -22,7 +23,6 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class AlertmanagerIT {
     private int port;
 
     /** Starts Alertmanager with the configuration from the documentation, but with shorter intervals. */
-    private ChildProcess alertmanager(Path program, int freno) throws IOException {
+    private ChildProcess alertmanager(int freno) throws IOException {
         String page = Files.readString(Path.of("..", "docs", "alerts.md"));
         Path token = Files.writeString(directory.resolve("token"), TOKEN);
         Path config = Files.writeString(
@@ -54,7 +54,7 @@ class AlertmanagerIT {
         port = FreePorts.allocate();
         return ChildProcess.start(
                 List.of(
-                        program.toString(),
+                        Program.ALERTMANAGER.path(),
                         "--config.file=" + config,
                         "--storage.path=" + directory.resolve("data"),
                         "--cluster.listen-address=",
@@ -94,11 +94,8 @@ class AlertmanagerIT {
     }
 
     @Test
+    @NeedsProgram(Program.ALERTMANAGER)
     void throttleFollowsARealAlertAndExpiresWhenAlertmanagerStops() throws Exception {
-        Optional<Path> program = ChildProcess.findExecutable("prometheus-alertmanager");
-        assumeThat(program)
-                .as("Alertmanager is not installed; on Debian: apt-get install prometheus-alertmanager")
-                .isPresent();
         String hash = HexFormat.of()
                 .formatHex(MessageDigest.getInstance("SHA-256").digest(TOKEN.getBytes(StandardCharsets.UTF_8)));
         String nodeKeys = "\"Anonymous\": \"observe\", \"tokens\": {\"alertmanager\": {\"sha256\": \"" + hash
@@ -109,7 +106,7 @@ class AlertmanagerIT {
                 InProcessRaftGroup.start(3, () -> LocalNode.prepareConfigWithKeys(nodeKeys, stores))) {
             LocalNode leader = group.awaitLeader();
             LocalNode asked = group.nodesOtherThan(leader).getFirst();
-            try (ChildProcess _ = alertmanager(program.orElseThrow(), asked.port())) {
+            try (ChildProcess _ = alertmanager(asked.port())) {
                 Instant since = Instant.now();
                 postAlert(since, since.plusSeconds(300));
                 JsonNode first = await(asked, "the alert holds", rule -> rule.has("Reason"));

@@ -1,6 +1,5 @@
 package dev.freno.server.features.live;
 
-import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -84,10 +83,6 @@ final class Browser implements AutoCloseable {
                 .start();
         out = process.getOutputStream();
         Thread.ofPlatform().daemon().name(CHROMIUM).start(this::readDevToolsMessages);
-    }
-
-    static boolean isInstalled() {
-        return ChildProcess.isInstalled(CHROMIUM);
     }
 
     static Browser start() {

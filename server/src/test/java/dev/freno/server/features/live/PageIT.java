@@ -5,7 +5,9 @@ import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.PrimaryHeartbeatWriter;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CheckPoller;
 import dev.freno.server.InProcessRaftGroup;
@@ -30,11 +32,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Tests the web page in a real browser, against a real node that monitors real replication. */
 @Tag("slow")
-@EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
+@NeedsProgram(Program.CHROMIUM)
 class PageIT {
     private static final String KEYS = LocalNode.LONG_TIMEOUT_KEYS + ", \"MetricQuery\": \""
             + PrimaryHeartbeatWriter.LAG_QUERY + "\", \"ThrottleThreshold\": 1";

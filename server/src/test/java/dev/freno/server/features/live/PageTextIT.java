@@ -4,17 +4,18 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.FreePorts;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.server.LocalNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Tests the layout of the web page with very long names and reasons, and with invisible characters. */
 @Tag("slow")
-@EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
+@NeedsProgram(Program.CHROMIUM)
 class PageTextIT {
     private static final String LONG_STORE = "shard-orders-eu-central-1-archive-cluster-" + "x".repeat(80);
     private static final String LONG_WORD = "w".repeat(200);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.server.FrenoServer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,14 +21,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the web page in a real browser against a fake node that stops sending updates but keeps the connection open.
  */
-@EnabledIf("dev.freno.server.features.live.Browser#isInstalled")
+@NeedsProgram(Program.CHROMIUM)
 @Tag("slow")
 class StalledNodePageIT {
     private static final String PICTURE = """

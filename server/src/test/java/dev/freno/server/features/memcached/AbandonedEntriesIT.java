@@ -2,6 +2,8 @@ package dev.freno.server.features.memcached;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.Memcached;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.server.stores.check.StoreRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -10,10 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Tests on a real memcached that the entries of a node that has died expire. */
-@EnabledIf("dev.freno.lab.Memcached#isInstalled")
+@NeedsProgram(Program.MEMCACHED)
 class AbandonedEntriesIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String KEY = "freno/mysql/s";

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.Memcached;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.server.features.memcached.MemcacheSocket.MemcacheCommand;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,10 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** Tests connections to a real memcached, and to servers that are not memcached. */
-@EnabledIf("dev.freno.lab.Memcached#isInstalled")
+@NeedsProgram(Program.MEMCACHED)
 class MemcacheSocketIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String KEY = "freno/mysql/s";

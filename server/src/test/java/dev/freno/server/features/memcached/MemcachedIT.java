@@ -8,6 +8,8 @@ import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.Memcached;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode;
 import java.io.IOException;
@@ -26,13 +28,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
  * A real node publishes to four memcached servers: two real ones, an unresolvable name, and a closed port. The tests
  * read the entries with an ordinary client.
  */
-@EnabledIf("dev.freno.lab.Memcached#isInstalled")
+@NeedsProgram(Program.MEMCACHED)
 class MemcachedIT {
     private static final int SERVERS = 4;
     private static final String STEADY = storeOn(0);

@@ -6,6 +6,8 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.GaleraCluster;
 import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.Program;
 import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,10 +15,9 @@ import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 @Tag("slow")
-@EnabledIf("dev.freno.lab.GaleraCluster#isInstalled")
+@NeedsProgram(Program.GALERA)
 class GaleraIT {
     /**
      * Regression: Galera nodes have no replication status, so they failed as "not a replica". By default they advertise

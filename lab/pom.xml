@@ -29,6 +29,10 @@
       <artifactId>postgresql</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.tukaani</groupId>
+      <artifactId>xz</artifactId>
+    </dependency>
+    <dependency>
       <!-- Annotations of the driver: the compiler warns of classes whose annotations it does not find. -->
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>

@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.tukaani.xz.XZInputStream;
 
 /** A PostgreSQL primary with standbys in streaming replication. */
 public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
     private static final int NEWEST = 18;
 
     private static final String ARCHIVE = "postgres-linux-x86_64.txz";
+    private static final String TAR_FILE = "postgresql.tar";
 
     /**
      * The postgresql.conf of the test servers, tuned for speed over durability. A test's own settings are appended, and
@@ -80,7 +82,7 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
     }
 
     /**
-     * Unpacks PostgreSQL, which takes a second. Not cached, because the servers may run as a user who cannot read this
+     * Unpacks PostgreSQL for each cluster anew, because the servers may run as a user who cannot read this
      * user's cache.
      */
     private static Path unpackBinaries(int version, PostgresDirectory files) {
@@ -91,17 +93,22 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
             throw new LabException("no PostgreSQL " + (version == 0 ? NEWEST : version)
                     + " here: install that of Debian, or name the directory it is in by -Dpostgresql.home");
         }
-        Path archive = files.path().resolve(ARCHIVE);
         Path target = files.path().resolve("postgresql");
-        try (InputStream in = newest.openStream()) {
-            Files.copy(in, archive);
-            files.runProgram("mkdir", target.toString());
-            files.runProgram("tar", "-xJf", archive.toString(), "-C", target.toString());
-            Files.delete(archive);
-            return target.resolve("bin");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        files.runProgram("mkdir", target.toString());
+        files.runProgramWithInput(decompress(newest), "tar", "-xf", "-", "-C", target.toString());
+        return target.resolve("bin");
+    }
+
+    /** Returns the archive as a plain tar file in the user's cache. A minimal Linux has tar, but not the program xz. */
+    private static Path decompress(URL archive) {
+        String name = "postgresql-" + Integer.toHexString(archive.toString().hashCode());
+        Path cached = DirectoryCache.OF_USER.getOrCreate(name, target -> {
+            try (InputStream compressed = archive.openStream();
+                    InputStream tar = new XZInputStream(compressed)) {
+                Files.copy(tar, Files.createDirectory(target).resolve(TAR_FILE));
+            }
+        });
+        return cached.resolve(TAR_FILE);
     }
 
     /**

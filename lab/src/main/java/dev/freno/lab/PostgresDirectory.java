@@ -34,9 +34,11 @@ final class PostgresDirectory extends TemporaryDirectory {
 
     /** Runs a command as the cluster's OS user, and waits until the command has finished. */
     void runProgram(String... command) {
-        ChildProcess.run(
-                ChildProcess.appendArguments(asOrdinaryUser, command),
-                ChildProcess.DEV_NULL,
-                path().resolve("install.log"));
+        runProgramWithInput(ChildProcess.DEV_NULL, command);
+    }
+
+    /** Runs a command with a file as its standard input. The cluster's OS user needs no right to read that file. */
+    void runProgramWithInput(Path input, String... command) {
+        ChildProcess.run(ChildProcess.appendArguments(asOrdinaryUser, command), input, path().resolve("install.log"));
     }
 }

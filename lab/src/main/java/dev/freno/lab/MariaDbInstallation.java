@@ -52,8 +52,14 @@ record MariaDbInstallation(Path base, Path daemon, Path installer) {
             "--innodb-undo-tablespaces=0",
             "--innodb-use-native-aio=OFF");
 
-    /** Finds an installed MariaDB, or else unpacks the build from Maven Central into the user's cache, once. */
+    /**
+     * Finds an installed MariaDB, or else unpacks the build from Maven Central into the user's cache, once.
+     * {@code FRENO_LAB_MARIADB=bundled} in the environment selects that build even if MariaDB is installed.
+     */
     static MariaDbInstallation findOrUnpack() {
+        if ("bundled".equals(System.getenv("FRENO_LAB_MARIADB"))) {
+            return unpackFromJar();
+        }
         return ChildProcess.findExecutable("mariadbd")
                 .flatMap(found ->
                         findInDirectory(found.toAbsolutePath().resolve("../..").normalize()))

@@ -6,11 +6,12 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Arrays;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
  */
 final class ProxiedConnection {
     private static final int CHUNK = 16 * 1024;
-    private static final int CHUNKS = 64;
+    private static final int MAX_BUFFERED_BYTES = 1024 * 1024;
     private static final int CONNECT_LIMIT_MILLIS = 2_000;
 
     private final Socket client;
@@ -63,7 +64,8 @@ final class ProxiedConnection {
     }
 
     private void forwardBytes(Socket from, Socket to, OneWayProxyLink flow) {
-        BlockingQueue<ReceivedBytes> queue = new ArrayBlockingQueue<>(CHUNKS);
+        BlockingQueue<ReceivedBytes> queue = new LinkedBlockingQueue<>();
+        Semaphore freeBytes = new Semaphore(MAX_BUFFERED_BYTES);
         runInBackground(() -> {
             InputStream in = from.getInputStream();
             byte[] buffer = new byte[CHUNK];
@@ -71,6 +73,7 @@ final class ProxiedConnection {
                 if (flow.isDroppingTraffic()) {
                     hasDroppedBytes = true;
                 } else {
+                    freeBytes.acquire(n);
                     queue.put(new ReceivedBytes(Arrays.copyOf(buffer, n), System.nanoTime()));
                 }
             }
@@ -82,6 +85,7 @@ final class ProxiedConnection {
                 flow.waitUntilUnblockedAndDelayed(chunk.arrivedNanos);
                 flow.awaitBandwidthLimit(chunk.bytes.length);
                 out.write(chunk.bytes);
+                freeBytes.release(chunk.bytes.length);
             }
             flow.waitUntilUnblockedAndDelayed(System.nanoTime());
             to.shutdownOutput();

@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
             SimulationBench.class,
             SoakBench.class,
             StartupTimeBench.class,
-            UserLatencyBench.class
+            UserLatencyBench.class,
+            WorkersBench.class
         })
 public final class BenchCommand implements ExtraCommand {
     @Spec

@@ -59,7 +59,7 @@ public final class FrenoNodeProcess extends ServerProcess implements AutoCloseab
     }
 
     /** Starts a single freno node on a free port, without waiting until the node is ready. */
-    static FrenoNodeProcess startStandalone(List<String> serveCommandLine, Path directory, String... stores)
+    public static FrenoNodeProcess startStandalone(List<String> serveCommandLine, Path directory, String... stores)
             throws IOException {
         return startStandalone(serveCommandLine, FreePorts.allocate(), directory, stores);
     }

@@ -51,9 +51,18 @@ public final class SimpleHttpClient implements AutoCloseable {
 
     /** Sends a GET request and waits for the whole response. An I/O error is returned as status 0, not thrown. */
     public TimedResponse get(String path) {
+        return exchange("GET", path);
+    }
+
+    /** Sends a HEAD request and waits for the response. An I/O error is returned as status 0, not thrown. */
+    public TimedResponse head(String path) {
+        return exchange("HEAD", path);
+    }
+
+    private TimedResponse exchange(String method, String path) {
         long begin = System.nanoTime();
         try {
-            sendRequest("GET", path);
+            sendRequest(method, path);
             int status = receiveResponse();
             String body = new String(buffer, bodyStart, filled - bodyStart, StandardCharsets.UTF_8);
             return new TimedResponse(status, body, true, begin, System.nanoTime());

@@ -31,6 +31,8 @@ class BenchCommandTest {
                 "start --beside freno",
                 "check --against https://127.0.0.1/",
                 "check --against 127.0.0.1:8080",
+                "workers --scene nine",
+                "workers --seconds 0",
                 "everything")) {
             assertThat(run(("bench " + words).split(" "))).as(words).isEqualTo(2);
         }
@@ -43,6 +45,7 @@ class BenchCommandTest {
                         "--hosts must be 10000 or less, not 10001",
                         "Unknown options: '--beside', 'freno'",
                         "--against needs a URL such as http://127.0.0.1:8080/, not https://127.0.0.1/",
+                        "--scene: 'nine' is none of 8, 32, 200,",
                         "'everything'",
                         "What is to be measured? One of ");
     }

@@ -126,6 +126,11 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
         return MariaDbInstallation.jdbcUrl(address(), connectLimit);
     }
 
+    /** Returns the temporary directory with the server's files. Removed on close. */
+    public Path directory() {
+        return directory.path();
+    }
+
     /** Returns the account that replicas use to connect to this server. */
     public DatabaseAccount replicationUser() {
         return replicator;

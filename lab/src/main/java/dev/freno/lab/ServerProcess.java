@@ -121,6 +121,11 @@ public abstract class ServerProcess {
         }
     }
 
+    /** Sends SIGHUP, without waiting until the server has read its configuration again. */
+    public final void sendReloadSignal() {
+        childProcess().sendSignal("HUP");
+    }
+
     /** Sends the server a shutdown signal such as {@code TERM}, without waiting for it to exit. */
     public final synchronized void sendShutdownSignal(String signal) {
         shouldBeRunning = false;

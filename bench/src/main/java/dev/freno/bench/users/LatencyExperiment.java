@@ -39,7 +39,7 @@ public final class LatencyExperiment implements AutoCloseable {
         this.job = job;
         this.time = time;
         primary.cleanUpAfterRun();
-        this.users = new SimulatedUsers(primary, rowsRead);
+        this.users = new SimulatedUsers(primary::connect, rowsRead);
         this.observer = primary.connect();
     }
 

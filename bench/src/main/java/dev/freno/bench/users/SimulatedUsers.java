@@ -5,8 +5,10 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -18,7 +20,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * Simulates an application with a connection pool. Each transaction reads a range of the primary key, and updates
  * one row. Not thread-safe.
  */
-final class SimulatedUsers implements AutoCloseable {
+public final class SimulatedUsers implements AutoCloseable {
     private static final int CONNECTIONS = 16;
 
     private static final int TRIAL_TRANSACTIONS = 4_000;
@@ -26,9 +28,14 @@ final class SimulatedUsers implements AutoCloseable {
     private final ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);
     private final List<Session> sessions = new ArrayList<>();
 
+    /** Opens connections to a database whose table {@code accounts} has {@link LatencyBenchDatabase#ACCOUNTS} rows. */
+    public interface ConnectionSource {
+        Connection connect() throws SQLException;
+    }
+
     private record Session(Connection connection, PreparedStatement read, PreparedStatement change, int rowsRead)
             implements OpenLoopLoad.Transaction {
-        static Session open(LatencyBenchDatabase primary, int rowsRead) throws SQLException {
+        static Session open(ConnectionSource primary, int rowsRead) throws SQLException {
             Connection connection = primary.connect();
             connection.setAutoCommit(false);
             return new Session(
@@ -52,7 +59,7 @@ final class SimulatedUsers implements AutoCloseable {
         }
     }
 
-    SimulatedUsers(LatencyBenchDatabase primary, int rowsRead) throws SQLException {
+    public SimulatedUsers(ConnectionSource primary, int rowsRead) throws SQLException {
         for (int i = 0; i < CONNECTIONS; i++) {
             sessions.add(Session.open(primary, rowsRead));
         }
@@ -71,6 +78,11 @@ final class SimulatedUsers implements AutoCloseable {
             rates.add(TRIAL_TRANSACTIONS * 1e9 / (System.nanoTime() - begin));
         }
         return new Percentiles(rates).median();
+    }
+
+    /** Executes transactions that arrive at random, at the same times in each call. Returns their latencies in milliseconds. */
+    public Percentiles runAtRate(double perSecond, Duration time) throws InterruptedException, ExecutionException {
+        return run(OpenLoopLoad.generateSchedule(perSecond, time, false, new Random(1)));
     }
 
     /**

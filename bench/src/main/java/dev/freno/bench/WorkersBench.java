@@ -1,0 +1,114 @@
+package dev.freno.bench;
+
+import dev.freno.bench.workers.Gate;
+import dev.freno.bench.workers.Scene;
+import dev.freno.bench.workers.SceneReport;
+import dev.freno.bench.workers.SceneRun;
+import dev.freno.bench.workers.Scenes;
+import dev.freno.bench.workers.Servers;
+import dev.freno.bench.workers.Testbed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Measures the true lag of a replica, and the latency of an application, while many workers ask freno before each chunk.
+ * The gates run one after the other, in another order in each round.
+ */
+@Command(name = "workers", description = "Lag and speed with many workers: turns, beside plain checks and Foresight.")
+final class WorkersBench extends Bench.RepeatedBench {
+    @Option(
+            names = "--scene",
+            paramLabel = "NAME",
+            split = ",",
+            completionCandidates = SceneNames.class,
+            description = "The workloads: ${COMPLETION-CANDIDATES} (default: all, those on MySQL only with --mysql).")
+    List<String> sceneNames = List.of();
+
+    @Option(
+            names = "--gate",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "plain,foresight,turns",
+            description = "What holds the workers back: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    List<Gate> gates = List.of();
+
+    @Option(names = "--seconds", description = "How long each run is measured (default: ${DEFAULT-VALUE}).")
+    int seconds = 40;
+
+    @Option(
+            names = "--mysql",
+            paramLabel = "DIRECTORY",
+            description = "Where MySQL is, such as an unpacked archive, or / if it is installed.")
+    Optional<Path> mySql = Optional.empty();
+
+    static final class SceneNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Scenes.ALL.stream().map(Scene::name).iterator();
+        }
+    }
+
+    WorkersBench() {
+        super(1);
+    }
+
+    @Override
+    void validateOptions() {
+        super.validateOptions();
+        requireOptionAtLeast(1, "--seconds", seconds);
+        for (String name : sceneNames) {
+            Optional<Scene> scene = Scenes.find(name);
+            requireValidOption(
+                    scene.isPresent(), "--scene: '" + name + "' is none of " + String.join(", ", new SceneNames()));
+            requireValidOption(canRun(scene.orElseThrow()), "--scene " + name + " needs --mysql");
+        }
+    }
+
+    private boolean canRun(Scene scene) {
+        return scene.servers() != Servers.MYSQL || mySql.isPresent();
+    }
+
+    @Override
+    void measure() throws IOException, SQLException, InterruptedException, ExecutionException {
+        List<Scene> chosen = Scenes.ALL.stream()
+                .filter(scene -> sceneNames.isEmpty() ? canRun(scene) : sceneNames.contains(scene.name()))
+                .toList();
+        out.println("Runs: " + chosen.size() * gates.size() * rounds + ", of " + seconds
+                + " s each. The threshold is 1 s.");
+        out.println("The lag is the age of a heartbeat. The speed is the applied work, beside that with plain checks.");
+        for (Servers servers : chosen.stream().map(Scene::servers).distinct().toList()) {
+            out.printf("%n%s%n%n%s%n", servers.description(), SceneReport.HEADER);
+            try (Testbed testbed = servers.start(mySql.orElse(Path.of("/")))) {
+                for (Scene scene : chosen) {
+                    if (scene.servers() == servers) {
+                        compareGates(testbed, scene).formatRows().forEach(out::println);
+                    }
+                }
+            }
+        }
+    }
+
+    private SceneReport compareGates(Testbed testbed, Scene scene)
+            throws IOException, SQLException, InterruptedException, ExecutionException {
+        SceneReport report = new SceneReport(scene);
+        List<Gate> order = new ArrayList<>(gates);
+        for (int round = 1; round <= rounds; round++) {
+            for (Gate gate : order) {
+                SceneRun run = new SceneRun(testbed, serveCommandLine, scene, gate, Duration.ofSeconds(seconds));
+                report.addRun(gate, run.measure(_ -> {}));
+            }
+            Collections.rotate(order, 1);
+        }
+        return report;
+    }
+}

@@ -1,0 +1,74 @@
+package dev.freno.bench.workers;
+
+import dev.freno.lab.DatabaseAccount;
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.PostgresServer;
+import dev.freno.lab.TestClusterConfig;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/** A PostgreSQL primary, alone or with a slow standby. */
+final class PostgresTestbed extends Testbed {
+    private static final double REPLAY_SHARE_OF_TIME = 0.1;
+
+    private final PostgresCluster lab;
+
+    PostgresTestbed(int standbys) {
+        lab = PostgresCluster.start(TestClusterConfig.ofReplicas(standbys)
+                .withSetting("shared_buffers", "1GB")
+                .withSetting("max_wal_size", "4GB")
+                .withSetting("wal_level", "replica")
+                .withSetting("autovacuum", "off"));
+    }
+
+    @Override
+    DatabaseServer primary() {
+        return lab.primary();
+    }
+
+    @Override
+    Optional<? extends DatabaseServer> replica() {
+        return lab.replicas().stream().findFirst();
+    }
+
+    @Override
+    String storeKind() {
+        return "PostgreSQL";
+    }
+
+    @Override
+    DatabaseAccount frenoAccount() {
+        return lab.probeUser();
+    }
+
+    @Override
+    Path directory() {
+        return lab.directory();
+    }
+
+    @Override
+    Connection connect(DatabaseServer server) throws SQLException {
+        return server.connect();
+    }
+
+    @Override
+    String numberSeriesSql(int count) {
+        return "generate_series(0, " + (count - 1) + ") n";
+    }
+
+    @Override
+    void prepareRun(Scene scene) throws SQLException {
+        lab.replicas().forEach(PostgresServer::resumeProcess);
+        executeOnPrimary("cluster items using items_pkey", "vacuum analyze");
+        lab.checkpoint();
+        lab.replicas().forEach(standby -> standby.slowDownReplay(REPLAY_SHARE_OF_TIME));
+    }
+
+    @Override
+    public void close() {
+        lab.close();
+    }
+}

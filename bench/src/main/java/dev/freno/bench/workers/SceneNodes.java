@@ -1,0 +1,109 @@
+package dev.freno.bench.workers;
+
+import dev.freno.bench.FrenoNodeGroup;
+import dev.freno.bench.FrenoNodeProcess;
+import dev.freno.bench.StoresConfigJson;
+import dev.freno.bench.workers.Scene.Condition;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The freno nodes of one run. Each run has new nodes, so that no run profits from the measurements of an earlier one. */
+final class SceneNodes implements AutoCloseable {
+    static final double THRESHOLD_SECONDS = 1;
+
+    private static final String THRESHOLD_KEY = "\"ThrottleThreshold\": " + THRESHOLD_SECONDS + ", ";
+
+    private final Optional<FrenoNodeGroup> group;
+    private final List<FrenoNodeProcess> nodes;
+    private final String store;
+
+    SceneNodes(List<String> serveCommandLine, Testbed testbed, Scene scene, Gate gate) throws IOException {
+        Path directory = Files.createTempDirectory(testbed.directory(), "nodes");
+        String stores = StoresConfigJson.jsonForDatabaseType(
+                testbed.storeKind(),
+                testbed.frenoAccount(),
+                "",
+                List.of(storeSection(testbed, storeKeys(scene, gate))));
+        store = testbed.storeKind().toLowerCase(Locale.ROOT) + "/" + StoresConfigJson.DEFAULT_STORE;
+        group = scene.has(Condition.LEADER_KILLED)
+                ? Optional.of(new FrenoNodeGroup(Collections.nCopies(3, serveCommandLine), stores, directory))
+                : Optional.empty();
+        nodes = group.isPresent()
+                ? group.get().nodes()
+                : List.of(FrenoNodeProcess.startStandalone(serveCommandLine, directory, stores));
+    }
+
+    private static String storeKeys(Scene scene, Gate gate) {
+        String keys = THRESHOLD_KEY;
+        if (scene.has(Condition.WHOLE_SECONDS)) {
+            keys += "\"MetricQuery\": \"replication-lag\", ";
+        } else if (gate == Gate.FORESIGHT) {
+            keys += "\"Foresight\": true, ";
+        }
+        List<String> namedApps = scene.appsWith(Job.Habit.POLLS_AS_NAMED_APP);
+        if (gate == Gate.TURNS && !namedApps.isEmpty()) {
+            keys += "\"TurnApps\": [\"" + String.join("\", \"", namedApps) + "\"], ";
+        }
+        return keys;
+    }
+
+    /** A primary without replicas is the seed of host discovery, as with {@code freno serve --database}. */
+    private static String storeSection(Testbed testbed, String keys) {
+        String name = StoresConfigJson.DEFAULT_STORE;
+        return testbed.replica()
+                .map(replica -> StoresConfigJson.storeSection(name, keys, List.of(replica.address())))
+                .orElse("\"%s\": {%s\"ReplicationSettings\": {\"Seeds\": [\"%s\"]}}"
+                        .formatted(name, keys, testbed.primary().address()));
+    }
+
+    String checkPath(String app) {
+        return "/check/" + app + "/" + store;
+    }
+
+    /** Returns the nodes' addresses in the order in which a worker tries them. Workers are spread over all nodes. */
+    List<InetSocketAddress> addressesFor(int worker) {
+        return IntStream.range(worker, worker + nodes.size())
+                .mapToObj(index -> nodes.get(index % nodes.size()).httpAddress())
+                .toList();
+    }
+
+    void awaitAllowedCheck() {
+        nodes.forEach(node -> node.awaitHttp200(checkPath("start")));
+    }
+
+    void throttleByHalf(String app) {
+        var _ = nodes.getFirst().awaitHttp200("/throttle-app/" + app + "/ratio/0.5");
+    }
+
+    void killLeader() {
+        group.orElseThrow().awaitLeader().kill();
+    }
+
+    /** Changes a harmless key of the store, because a reload leaves an unchanged store alone. */
+    void reloadChangedStore() throws IOException {
+        for (FrenoNodeProcess node : nodes) {
+            String config = Files.readString(node.configFile());
+            Files.writeString(
+                    node.configFile(),
+                    config.replace(THRESHOLD_KEY, THRESHOLD_KEY + "\"ProbeDeadlineMillis\": 1100, "));
+            node.sendReloadSignal();
+        }
+    }
+
+    void killAll() {
+        nodes.forEach(FrenoNodeProcess::kill);
+    }
+
+    @Override
+    public void close() {
+        killAll();
+        group.ifPresent(FrenoNodeGroup::close);
+    }
+}

@@ -1,0 +1,126 @@
+package dev.freno.bench.workers;
+
+import dev.freno.bench.SimpleHttpClient;
+import dev.freno.bench.TimedResponse;
+import dev.freno.bench.workers.Job.Habit;
+import dev.freno.server.net.JsonFields;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.UUID;
+
+/**
+ * Asks freno for one worker, with the timing of the Python client or of the original's Ruby gem. The benchmark has its
+ * own client, so that all gates differ only in their requests. Not thread-safe.
+ */
+final class WorkerClient implements AutoCloseable {
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+    private static final Duration GEM_ANSWER_LIMIT = Duration.ofSeconds(60);
+    private static final double GEM_PAUSE_SECONDS = 0.5;
+
+    /** The gem raises {@code WaitedTooLong} at the refusal that follows ten seconds of pauses. */
+    private static final int GEM_MAX_REFUSALS = 21;
+
+    private final List<SimpleHttpClient> nodes = new ArrayList<>();
+    private final String checkPath;
+    private final Gate gate;
+    private final Habit habit;
+    private final RunClock clock;
+    private UUID workerId = UUID.randomUUID();
+    private double permittedUntil;
+    private int errors;
+
+    WorkerClient(List<InetSocketAddress> addresses, String checkPath, Gate gate, Habit habit, RunClock clock) {
+        this.checkPath = checkPath;
+        this.gate = gate;
+        this.habit = habit;
+        this.clock = clock;
+        addresses.forEach(
+                address -> nodes.add(new SimpleHttpClient(address, isGem() ? GEM_ANSWER_LIMIT : ANSWER_LIMIT)));
+    }
+
+    private boolean isGem() {
+        return habit == Habit.POLLS || habit == Habit.POLLS_AS_NAMED_APP;
+    }
+
+    /** Returns true when the worker may write, or false when the run has ended. */
+    boolean awaitPermission() {
+        if (gate == Gate.NONE || habit == Habit.NEVER_ASKS) {
+            return clock.isRunning();
+        }
+        if (isGem()) {
+            pollLikeGem();
+        } else if (habit == Habit.NEW_WORKER_EACH_CHUNK) {
+            workerId = UUID.randomUUID();
+            askUntilAllowed();
+            close();
+        } else if (clock.now() >= permittedUntil) {
+            askUntilAllowed();
+        }
+        return clock.isRunning();
+    }
+
+    /** Returns how often the gem would have raised {@code WaitedTooLong}. */
+    int errors() {
+        return errors;
+    }
+
+    private void pollLikeGem() {
+        for (int refusals = 1;
+                clock.isRunning() && nodes.getFirst().head(checkPath).status() != 200;
+                refusals++) {
+            errors += refusals % GEM_MAX_REFUSALS == 0 ? 1 : 0;
+            clock.sleep(GEM_PAUSE_SECONDS);
+        }
+    }
+
+    private void askUntilAllowed() {
+        for (boolean isFirst = true; clock.isRunning(); isFirst = false) {
+            double asked = clock.now();
+            TimedResponse response = nodes.getFirst().get(checkPath + buildQuery(isFirst));
+            if (response.status() == 200) {
+                JsonFields body = Objects.requireNonNull(JsonFields.parseOrNull(response.body()));
+                Double reuseMillis = body.getNumber("TurnReuseMillis");
+                permittedUntil =
+                        reuseMillis == null ? asked + plainReuseSeconds(body) : clock.now() + reuseMillis / 1e3;
+                return;
+            }
+            if (response.status() == 0 || response.status() == 404) {
+                Collections.rotate(nodes, -1);
+            }
+            if (!isFirst && !response.body().contains("\"NO_TURN\"")) {
+                clock.sleepUntil(asked + 1);
+            }
+        }
+    }
+
+    private String buildQuery(boolean isFirst) {
+        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+        if (gate == Gate.TURNS) {
+            query.add("worker=" + workerId);
+        }
+        if (gate == Gate.TURNS || !isFirst) {
+            query.add("wait=3s");
+        }
+        if (habit == Habit.LOW_PRIORITY) {
+            query.add("p=low");
+        }
+        return query.toString();
+    }
+
+    /** A lag grows no faster than the clock, so the clients reuse a plain permission for a short time. */
+    private static double plainReuseSeconds(JsonFields body) {
+        double proven =
+                body.getNumber("Threshold", 0) - body.getNumber("Value", 0) - body.getNumber("AgeMillis", 0) / 1e3;
+        return Math.min(proven, body.getNumber("Load", 0) > 0.05 ? 0.05 : 0.25);
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(SimpleHttpClient::close);
+    }
+}

@@ -19,6 +19,7 @@ record AbsentMySqlServers(DiscoveryRound round, ServerPoller<MySqlReport> poller
                 .filter(server -> !round.isIgnored(server))
                 .toList();
         List<MySqlReport> reports = wanted.stream()
+                .filter(this::answersAsMember)
                 .flatMap(server -> Stream.ofNullable(poller.reportOf(server.address())))
                 .toList();
         Set<String> absent = new HashSet<>();
@@ -34,8 +35,8 @@ record AbsentMySqlServers(DiscoveryRound round, ServerPoller<MySqlReport> poller
                     .forEach(row -> absent.add(nameOf(row)));
         }
         // If only skipped servers answer, freno is more likely cut off from the cluster than the cluster is gone.
-        boolean seesCluster = wanted.stream()
-                .anyMatch(server -> poller.reportOf(server.address()) != null && !round.isSkipped(server.address()));
+        boolean seesCluster =
+                wanted.stream().anyMatch(server -> answersAsMember(server) && !round.isSkipped(server.address()));
         List<String> expired = timer.recordRound(
                 absent, hasAllListings && seesCluster, round.now().nanos());
         for (KnownServer server : wanted) {
@@ -53,11 +54,16 @@ record AbsentMySqlServers(DiscoveryRound round, ServerPoller<MySqlReport> poller
         return "the server with server_id " + row.serverId();
     }
 
+    private boolean answersAsMember(KnownServer server) {
+        MySqlReport report = poller.reportOf(server.address());
+        return report != null && round.servers().isMemberAt(server.address(), report);
+    }
+
     /** A server that refuses the login is running. */
     private boolean isUnreachable(KnownServer server) {
         ServerPoller.PollFailure failure = poller.failureOf(server.address());
         return failure == null
-                ? round.servers().findServerThatHides(server.address()) != null
+                ? !answersAsMember(server) || round.servers().findServerThatHides(server.address()) != null
                 : !failure.kind().isLoginRefused();
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the same server, the other address is used: a seed is often a proxy or a floating address, which leads to a different
  * server after a switchover.
  *
- * <p>An address belongs to the server that has last answered there. A server leaves only by {@code forget-host}, or by
+ * <p>An address belongs to the last member that has answered there. A server leaves only by {@code forget-host}, or by
  * being rebuilt at its address. One that seems to have moved, to belong to a former cluster, or to be gone after
  * {@code ForgetAfterSeconds}, is only superseded: its address is still polled. Not thread-safe.
  */
@@ -33,6 +33,7 @@ final class KnownServers {
     private final List<InstanceKey> seeds;
     private final boolean prefersOtherAddresses;
     private final ServerPoller<?> poller;
+    private final Predicate<InstanceKey> isSkipped;
     private final List<KnownServer> serversBefore;
     private final ServerMatcher matcher;
     private final Set<ServerIdentity> formerIdentities;
@@ -42,6 +43,9 @@ final class KnownServers {
     private final Map<InstanceKey, ServerIdentity> forgotten = new LinkedHashMap<>();
     private final Map<InstanceKey, ServerIdentity> superseded = new LinkedHashMap<>();
     private final Set<InstanceKey> retiredInRound = new HashSet<>();
+
+    /** The servers whose only address leads to a server outside of the cluster in this round. They are not probed. */
+    private final Map<InstanceKey, KnownServer> displaced = new LinkedHashMap<>();
 
     /**
      * @param formerIdentities the earlier identities of known servers, which this round updates. A source lists a
@@ -53,7 +57,9 @@ final class KnownServers {
             Set<ServerIdentity> formerIdentities,
             List<InstanceKey> seeds,
             boolean prefersOtherAddresses,
-            ServerPoller<?> poller) {
+            ServerPoller<?> poller,
+            Predicate<InstanceKey> isSkipped) {
+        this.isSkipped = isSkipped;
         this.serversBefore = before.servers();
         this.matcher = before.matcher();
         this.formerIdentities = formerIdentities;
@@ -71,6 +77,10 @@ final class KnownServers {
 
     List<InstanceKey> addresses() {
         return List.copyOf(servers.keySet());
+    }
+
+    List<KnownServer> displaced() {
+        return List.copyOf(displaced.values());
     }
 
     Map<InstanceKey, ServerIdentity> forgotten() {
@@ -137,11 +147,11 @@ final class KnownServers {
         all().stream().filter(condition).forEach(server -> setAside.add(servers.remove(server.address())));
     }
 
-    /** Returns the servers of this round, and those that were set aside and have not appeared at another address. */
+    /** Returns the servers of this round, and the displaced or ignored ones that have not appeared at another address. */
     List<KnownServer> toSave() {
         return Stream.concat(
                         all().stream(),
-                        setAside.stream()
+                        Stream.concat(setAside.stream(), displaced.values().stream())
                                 .filter(aside -> !anyMatch(server -> server.hasAddress(aside.address())
                                         || ServerMatcher.isSameServer(server.identity(), aside.identity()))))
                 .toList();
@@ -342,6 +352,7 @@ final class KnownServers {
     /** Records that an address leads to a server of the store. */
     void recordServerAt(InstanceKey address, ServerIdentity identity, boolean isReplica) {
         forgotten.remove(address);
+        Stream.ofNullable(displaced.remove(address)).forEach(this::put);
         all().stream()
                 .filter(server ->
                         server.hasAddress(address) && !ServerMatcher.isSameServer(identity, server.identity()))
@@ -351,6 +362,7 @@ final class KnownServers {
                 .findFirst()
                 .orElse(null);
         if (same == null) {
+            displaced.values().removeIf(server -> matcher.replaces(server.identity(), identity));
             for (KnownServer server : all()) {
                 if (hasMovedAway(server, identity)) {
                     supersede(server);
@@ -403,7 +415,7 @@ final class KnownServers {
 
     /**
      * Handles a server one of whose addresses now leads elsewhere, as after a switchover or when two pods restart. If
-     * that was its last address, the server is remembered by its ids, unless the successor is the same one rebuilt.
+     * another member has taken its last address, the server is remembered by its ids, unless it has been rebuilt.
      *
      * @param successor the server of the store that has the address now; null if there is none
      */
@@ -423,17 +435,27 @@ final class KnownServers {
             put(server.withAddresses(alias, aliases));
             return;
         }
-        ServerIdentity displaced = server.identity();
+        ServerIdentity former = server.identity();
         unassignedRows.addAll(server.unreached().confirmedRows());
-        if (!displaced.isKnown()) {
+        if (!former.isKnown()) {
             return;
         }
-        if (successor != null && ServerMatcher.replacesAtSameAddress(displaced, successor)) {
-            recordFormerIdentity(displaced);
+        if (successor == null) {
+            displaced.put(address, server.withAddresses(address, Set.of()).withUnreached(UnreachedReplicas.NONE));
+            recordFormerIdentity(former);
+        } else if (isRebuiltAs(server, successor)) {
+            recordFormerIdentity(former);
         } else {
-            String location = matcher.hasOwnLocation(displaced) ? displaced.location() : "";
-            unassignedRows.add(new UnreachedReplicas.Row(displaced.serverId(), displaced.uuid(), 0, location));
+            String location = matcher.hasOwnLocation(former) ? former.location() : "";
+            unassignedRows.add(new UnreachedReplicas.Row(former.serverId(), former.uuid(), 0, location));
         }
+    }
+
+    /** An operator skips a server to rebuild it, so a new member at a skipped address needs none of the former ids. */
+    private boolean isRebuiltAs(KnownServer server, ServerIdentity successor) {
+        return ServerMatcher.replacesAtSameAddress(server.identity(), successor)
+                || (isSkipped.test(server.address())
+                        && serversBefore.stream().noneMatch(other -> matcher.replaces(other.identity(), successor)));
     }
 
     /** Returns whether a server has left its address and has just appeared at another one, like a restarted pod. */

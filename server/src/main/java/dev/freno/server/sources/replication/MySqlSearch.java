@@ -257,6 +257,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
                 problems.addAll(describeReplicasWithoutAddress(server));
             }
         }
+        round.servers().displaced().forEach(server -> problems.add(describeDisplacedServer(server)));
         if (followsSources) {
             problems.addAll(new SecondPrimaryFinder(round, poller).findProblems());
         }
@@ -296,6 +297,19 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
                 "a replica had the source " + address + ". freno has never been able to log in there, and no server"
                         + " replicates from it any more. If that address was a mistake, or the server is gone for"
                         + " good, run 'freno forget-host " + address + "'",
+                "",
+                true);
+    }
+
+    private static Problem describeDisplacedServer(KnownServer server) {
+        InstanceKey address = server.address();
+        return new Problem(
+                address,
+                ProbeFailureKind.NO_DATA,
+                "the server with server_id " + server.identity().serverId() + " was at " + address
+                        + ", but the server that answers there now has other data, and does not replicate from this"
+                        + " cluster. Start its replication. During a rebuild, run 'freno skip-host " + address
+                        + "'. If the former server is gone for good, run 'freno forget-host " + address + "'",
                 "",
                 true);
     }

@@ -5,6 +5,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.net.JsonFields;
@@ -119,9 +120,16 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         if (!isOfJob()) {
             poller.renewOldConnections(settings.seeds());
         }
-        KnownServers servers =
-                new KnownServers(before, formerIdentities, settings.seeds(), !login.isPrimaryConfigured(), poller);
-        DiscoveryRound round = new DiscoveryRound(settings, rules.get(), moments.now(), servers);
+        Rules latestRules = rules.get();
+        Moment now = moments.now();
+        KnownServers servers = new KnownServers(
+                before,
+                formerIdentities,
+                settings.seeds(),
+                !login.isPrimaryConfigured(),
+                poller,
+                host -> latestRules.isHostSkipped(host, store.key().name(), now.epochMillis()));
+        DiscoveryRound round = new DiscoveryRound(settings, latestRules, now, servers);
         Set<String> applied = applyForgetCommands(round, before.appliedCommands());
         boolean hasOtherSeeds = !before.seeds().equals(settings.seeds());
         boolean forgetsServers =

@@ -1,0 +1,133 @@
+package dev.freno.server.sources.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.RuleCommand;
+import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.rules.Rules;
+import dev.freno.core.rules.SkippedHost;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.Moment;
+import dev.freno.server.config.HostDiscoverySettings.Replication;
+import dev.freno.server.config.Secret;
+import dev.freno.server.config.TlsSettings;
+import dev.freno.server.sources.DiscoveredHosts;
+import dev.freno.server.sources.ReplicationFindings.Problem;
+import dev.freno.server.sources.replication.ScriptedAddress.Server;
+import dev.freno.server.stores.mysql.MySqlSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests which servers host discovery keeps while the servers behind the addresses change. */
+class MySqlDiscoveryTest {
+    private static final StoreKey STORE = new StoreKey("mysql", "shop");
+
+    private final ScriptedAddress primary = new ScriptedAddress();
+    private final ScriptedAddress replica = new ScriptedAddress();
+    private final ScriptedAddress spare = new ScriptedAddress();
+    private final KnownClusterFile file = new KnownClusterFile(null, STORE);
+    private final AtomicLong nowMillis = new AtomicLong();
+    private Rules rules = Rules.NONE;
+    private ReplicationDiscovery discovery;
+
+    @BeforeEach
+    void startServers() {
+        primary.server = new Server(1, "u1", "db1");
+        replica.server = new Server(2, "u2", "db2");
+        replica.replicateFrom(primary);
+    }
+
+    @AfterEach
+    void close() {
+        discovery.close();
+        List.of(primary, replica, spare).forEach(ScriptedAddress::close);
+    }
+
+    private void startDiscovery(ScriptedAddress seed, Duration forgetAfter) {
+        var login = new MySqlSettings("freno", new Secret("pw"), "", TlsSettings.DISABLED, null, List.of(), null);
+        var settings = new Replication(
+                List.of(seed.key()), List.of(), forgetAfter, true, new Replication.Store(STORE, login, List.of()));
+        discovery = new ReplicationDiscovery(
+                settings, file, () -> rules, () -> new Moment(nowMillis.get() * 1_000_000, nowMillis.get()));
+        assertThat(findProblems()).isEmpty();
+    }
+
+    private void startDiscovery(ScriptedAddress seed) {
+        startDiscovery(seed, Duration.ZERO);
+    }
+
+    /** Runs two rounds, twenty seconds apart, so that the result includes what the first round has saved. */
+    private DiscoveredHosts runRounds() {
+        var _ = discovery.fetchHosts(Duration.ofMinutes(1));
+        nowMillis.addAndGet(20_000);
+        return discovery.fetchHosts(Duration.ofMinutes(1));
+    }
+
+    private Set<InstanceKey> findHosts() {
+        return runRounds().hosts();
+    }
+
+    private List<Problem> findProblems() {
+        return runRounds().findings().problems();
+    }
+
+    private void skip(Object host) {
+        RuleOrigin origin = RuleOrigin.ofTimestampOnly(nowMillis.get());
+        rules = rules.applyCommand(new RuleCommand.SkipHost(host.toString(), Expiry.NEVER, origin))
+                .rules();
+    }
+
+    private void forget(Object host) {
+        skip(SkippedHost.toForgetCommand(host.toString()));
+    }
+
+    private void cutOffReplica() {
+        replica.disconnectFrom(primary);
+        replica.server = null;
+        assertThat(findHosts()).contains(replica.key());
+    }
+
+    /** The empty server's problem was put on the primary, where the skip of the replica did not apply. */
+    @Test
+    void replicaThatIsRebuiltKeepsItsAddressUntilItReplicates() {
+        startDiscovery(primary);
+        cutOffReplica();
+        replica.server = new Server(2, "empty", "container");
+        assertThat(findProblems())
+                .singleElement()
+                .matches(Problem::isSkippable)
+                .extracting(Problem::host)
+                .isEqualTo(replica.key());
+        replica.replicateFrom(primary);
+        assertThat(findProblems()).isEmpty();
+        assertThat(findHosts()).contains(replica.key());
+    }
+
+    @Test
+    void skippedReplicaMayBeRebuiltWithNothingButItsAddress() {
+        startDiscovery(primary);
+        skip(replica.key());
+        cutOffReplica();
+        replica.server = new Server(7, "empty", "container");
+        replica.replicateFrom(primary);
+        assertThat(findProblems()).isEmpty();
+    }
+
+    @Test
+    void replicaWhoseAddressLeadsToAnotherServerIsForgottenByThatAddress() {
+        startDiscovery(primary);
+        cutOffReplica();
+        replica.server = new Server(7, "u7", "staging");
+        assertThat(findProblems()).isNotEmpty();
+        forget(replica.key());
+        assertThat(findProblems()).isEmpty();
+        assertThat(findHosts()).containsExactly(primary.key());
+    }
+}

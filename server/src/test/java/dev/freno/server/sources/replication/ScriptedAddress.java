@@ -1,0 +1,91 @@
+package dev.freno.server.sources.replication;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.mysql.ScriptedMySqlServer;
+import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** A loopback address that answers the SQL of host discovery as the MySQL server that a test has put there. */
+final class ScriptedAddress implements AutoCloseable {
+    private final ScriptedMySqlServer listener = ScriptedMySqlServer.of("8.4.0", this::answer);
+
+    /** The server at this address; null while none answers. */
+    volatile Server server;
+
+    /** A MySQL server without GTIDs. */
+    static final class Server {
+        final String id;
+        final String uuid;
+        final String hostName;
+        final String generatedUuid =
+                "00000000-0000-1000" + UUID.randomUUID().toString().substring(18);
+        volatile List<List<String>> channels = List.of();
+        volatile List<List<String>> replicas = List.of();
+
+        Server(int id, String uuid, String hostName) {
+            this.id = Integer.toString(id);
+            this.uuid = uuid;
+            this.hostName = hostName;
+        }
+    }
+
+    InstanceKey key() {
+        return listener.key();
+    }
+
+    /** Connects this server to a source, which lists the server without a {@code report_host}. */
+    void replicateFrom(ScriptedAddress source) {
+        setChannel(source, "Yes");
+        source.server.replicas = Stream.concat(
+                        source.server.replicas.stream(),
+                        Stream.of(List.of(server.id, server.uuid, "", "" + key().port())))
+                .toList();
+    }
+
+    /** Leaves this server with a stopped channel to a source. */
+    void disconnectFrom(ScriptedAddress source) {
+        setChannel(source, "No");
+        source.server.replicas = source.server.replicas.stream()
+                .filter(row -> !row.getFirst().equals(server.id))
+                .toList();
+    }
+
+    private void setChannel(ScriptedAddress source, String isRunning) {
+        server.channels = List.of(
+                List.of("127.0.0.1", "" + source.key().port(), source.server.id, source.server.uuid, isRunning));
+    }
+
+    private Answer answer(String sql) {
+        Server current = server;
+        if (current == null) {
+            return new Answer.HangUp();
+        }
+        if (sql.contains("@@hostname")) {
+            return rows(
+                    "id uuid hostname generated_uuid",
+                    List.of(List.of(current.id, current.uuid, current.hostName, current.generatedUuid)));
+        }
+        if (sql.startsWith("select id, user, host")) {
+            return rows(
+                    "host",
+                    current.replicas.stream().map(_ -> List.of("127.0.0.1")).toList());
+        }
+        return switch (sql) {
+            case "show replica status" ->
+                rows("Source_Host Source_Port Source_Server_Id Source_UUID Replica_IO_Running", current.channels);
+            case "show replicas" -> rows("Server_Id Replica_UUID Host Port", current.replicas);
+            default -> rows("name value", List.of());
+        };
+    }
+
+    private static Answer rows(String columns, List<List<String>> rows) {
+        return new Answer.Rows(List.of(columns.split(" ")), rows);
+    }
+
+    @Override
+    public void close() {
+        listener.close();
+    }
+}

@@ -106,6 +106,7 @@ class ServePairIT {
 
     @Test
     void formerPrimaryKnownOnlyByItsVirtualIpRefusesChecksUntilForgetHost() {
+        String missingServer = "server-id-" + first.queryLong("select @@server_id");
         try (FaultProxy floating = FaultProxy.startForPort(first.port())) {
             lab.changeReplicationSource(0, floating.port());
             eventually(
@@ -118,13 +119,13 @@ class ServePairIT {
                 lab.promote(0);
                 List<JsonObject> explanations = new ArrayList<>(List.of(freno.explain()));
                 floating.redirectToPort(second.port());
-                String advice = "run 'freno forget-host " + second.address() + "', which forgets only the missing";
+                String advice = "run 'freno forget-host " + missingServer + "@";
                 eventually(advice, () -> {
                     explanations.add(freno.explain());
                     return explanations.getLast().getString("Text").contains(advice);
                 });
                 explanations.forEach(explained -> expectNoAdviceToForget(explained, second));
-                freno.runCommand("forget-host", second.address());
+                freno.runCommand("forget-host", missingServer);
                 freno.awaitAllowed();
                 freno.restart();
                 freno.awaitAllowed();

@@ -27,6 +27,8 @@ public record HostControls(boolean remembersServers, boolean isFromFlags, Durati
     public boolean canForgetHost(InstanceKey host) {
         return remembersServers
                 && (host.port() != InstanceKey.NO_PORT
+                        || host.equals(ReplicationFindings.UNLISTED_REPLICAS)
+                        || host.host().startsWith(ReplicationFindings.SERVER_ID_PREFIX)
                         || host.host().startsWith("standby.")
                         || host.host().startsWith(KnownStandbys.SLOT_PREFIX));
     }

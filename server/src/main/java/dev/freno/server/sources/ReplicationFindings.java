@@ -40,6 +40,12 @@ public record ReplicationFindings(
     /** The name with which a store's {@code IgnoreHosts} accepts that the other nodes of a Galera cluster are unwatched. */
     public static final InstanceKey GALERA_NODES = new InstanceKey("galera-nodes", InstanceKey.NO_PORT);
 
+    /** The name under which an operator skips or forgets the replicas that freno could count, but not list. */
+    public static final InstanceKey UNLISTED_REPLICAS = new InstanceKey("unlisted-replicas", InstanceKey.NO_PORT);
+
+    /** With a {@code server_id}, the name under which an operator skips or forgets a server without an address. */
+    public static final String SERVER_ID_PREFIX = "server-id-";
+
     public ReplicationFindings {
         replicas = List.copyOf(replicas);
         problems = List.copyOf(problems);

@@ -187,8 +187,9 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
                         new InetSocketAddress(third.host(), third.port()),
                         new InetSocketAddress(second.host(), second.port()));
                 SeededNode node = startNode()) {
-            node.expectRefusalWithoutAny200("server_id " + serverId, "freno forget-host " + first.address());
-            node.run("forget-host", first.address());
+            node.expectRefusalWithoutAny200(
+                    "server_id " + serverId, "freno forget-host server-id-" + serverId + "@app");
+            node.run("forget-host", "server-id-" + serverId + "@app");
             node.awaitAllowed();
         }
     }

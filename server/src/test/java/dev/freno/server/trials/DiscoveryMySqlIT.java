@@ -38,7 +38,8 @@ class DiscoveryMySqlIT extends DiscoveryScenarios {
                 set.insertOrder(first);
                 return !set.listedPorts(first).contains(Integer.toString(port));
             });
-            node.restartAndExpectRefusal("server_id 77", "has disconnected", "freno forget-host " + first.address());
+            node.restartAndExpectRefusal("server_id 77", "has disconnected", "freno forget-host server-id-77@app");
+            // The command that releases up to 1.5 advised keeps working.
             node.run("forget-host", first.address());
             expectWatched(node, second, first);
         }

@@ -183,8 +183,8 @@ abstract class DiscoveryScenarios {
             } finally {
                 first.execute("set sql_log_bin = 0", "grant " + listingPrivilege() + " on *.* to watcher");
             }
-            node.restartAndExpectRefusal("has disconnected while", "freno forget-host " + first.address());
-            node.run("forget-host", first.address());
+            node.restartAndExpectRefusal("has disconnected while", "freno forget-host unlisted-replicas@app");
+            node.run("forget-host", "unlisted-replicas@app");
             expectWatched(node, second, first);
         }
     }

@@ -1,10 +1,12 @@
 package dev.freno.server.sources.replication;
 
 import dev.freno.core.rules.Rules;
+import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.sources.HostControls;
+import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.stores.topology.ChannelRoles;
 import java.time.Duration;
@@ -70,7 +72,7 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
     }
 
     boolean isServerIdLeftOut(String serverId) {
-        return isServerIdIgnored(serverId) || isNameLeftOut("server-id-" + serverId);
+        return isServerIdIgnored(serverId) || isNameLeftOut(ReplicationFindings.SERVER_ID_PREFIX + serverId);
     }
 
     /** Returns whether an operator has ignored or skipped a name that is no address. */
@@ -119,6 +121,11 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
         return new HostControls(true, settings.isFromFlags(), settings.forgetAfter())
                 .adviseOnForgetAfter()
                 .replaceAll("`|\\.$", "");
+    }
+
+    /** Returns the argument that limits a command to this store, because other clusters may have the same ids. */
+    String qualifyWithStore(InstanceKey name) {
+        return name + SkippedHost.STORE_SIGN + store().key().name();
     }
 
     String adviseIgnoringServerId(String serverId) {

@@ -158,8 +158,8 @@ final class KnownServers {
     }
 
     /**
-     * Retires the servers that have an address which an operator has named in {@code forget-host}. A replica without an
-     * address is named by its source, so a running source with such replicas stays, and only they are forgotten.
+     * Retires the servers that an operator has named in {@code forget-host}. Releases up to 1.5 advised naming the source
+     * of a replica without an address, so a running source with such replicas stays, and only they are forgotten.
      */
     void forget(Predicate<InstanceKey> isNamed) {
         if (forgotten.size() >= MAX_FORGOTTEN) {
@@ -170,6 +170,7 @@ final class KnownServers {
             List<InstanceKey> addresses = Stream.concat(Stream.of(server.address()), server.aliases().stream())
                     .toList();
             if (addresses.stream().noneMatch(isNamed)) {
+                put(server.withUnreached(server.unreached().withoutNamed(isNamed)));
                 continue;
             }
             if (!server.unreached().equals(UnreachedReplicas.NONE) && isRunning(server)) {

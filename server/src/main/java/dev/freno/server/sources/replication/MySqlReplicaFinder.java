@@ -2,6 +2,7 @@ package dev.freno.server.sources.replication;
 
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.MySqlReport.Channel;
 import dev.freno.server.sources.replication.MySqlReport.DumpThread;
@@ -27,8 +28,6 @@ import java.util.stream.Stream;
  */
 record MySqlReplicaFinder(
         DiscoveryRound round, ServerPoller<MySqlReport> poller, InstanceKey source, MySqlReport report) {
-    /** The name with which an operator accepts that the replicas cannot be listed. */
-    private static final String UNLISTED = "unlisted-replicas";
 
     /** The most addresses that are tried for the replicas of one source in a round. */
     private static final int MAX_CANDIDATES = 256;
@@ -208,7 +207,7 @@ record MySqlReplicaFinder(
             case NONE -> {}
         }
         problems.addAll(new UnreachedReplicaTracker(round, poller, source, report).findProblems());
-        if (round.isNameLeftOut(UNLISTED)) {
+        if (round.isNameLeftOut(ReplicationFindings.UNLISTED_REPLICAS.host())) {
             problems.clear();
         }
         findUnexplainedRows().stream().map(this::describeUnknownRow).forEach(problems::add);

@@ -267,7 +267,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
     /** The store's probes can find a server running again before discovery does, so these problems must not wait. */
     private List<Problem> describeReplicasWithoutAddress(KnownServer unreachable) {
         return unreachable.unreached().confirmedRows().stream()
-                .filter(row -> !round.isServerIdIgnored(row.serverId()))
+                .filter(row -> !round.isServerIdLeftOut(row.serverId()))
                 .map(row -> new Problem(
                         unreachable.address(),
                         ProbeFailureKind.NO_DATA,

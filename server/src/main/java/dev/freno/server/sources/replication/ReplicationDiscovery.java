@@ -247,7 +247,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
      * {@code forget-host} keeps such a server, because it may have connected again after the command.
      */
     private boolean isReplicaOfKnownServer(InstanceKey host, DiscoveryRound round) {
-        if (!store.key().type().equals("mysql")) {
+        if (!store.key().type().equals("mysql") || host.port() == InstanceKey.NO_PORT) {
             return false;
         }
         mySql.poll(List.of(host));

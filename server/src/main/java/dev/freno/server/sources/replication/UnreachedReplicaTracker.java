@@ -2,6 +2,7 @@ package dev.freno.server.sources.replication;
 
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.MySqlReport.Channel;
 import dev.freno.server.sources.replication.MySqlReport.ListedReplica;
@@ -116,6 +117,7 @@ record UnreachedReplicaTracker(
         List<Problem> problems = new ArrayList<>();
         if (server.unreached().leastCount() > 0 && report.replicas() != null) {
             problems.add(describe(
+                    ReplicationFindings.UNLISTED_REPLICAS,
                     "a replica of " + source + " has disconnected while '"
                             + report.grants().user() + "' lacked the privilege to list replicas",
                     ""));
@@ -123,22 +125,21 @@ record UnreachedReplicaTracker(
         server.unreached().rows().stream()
                 .filter(row -> row.isConfirmed() && !isListed(row) && !isKnownOrIgnored(row))
                 .forEach(row -> problems.add(describe(
+                        row.name(),
                         "the server with server_id " + row.serverId()
                                 + " has disconnected, and freno knows no address at which it answers",
                         ". " + round.adviseOnForgetAfter())));
         return problems;
     }
 
-    private Problem describe(String cause, String furtherAdvice) {
+    private Problem describe(InstanceKey name, String cause, String furtherAdvice) {
         return new Problem(
-                source,
+                name,
                 ProbeFailureKind.NO_DATA,
-                cause
-                        + ". Let it replicate from the primary. If it is gone for good, has been rebuilt, or was a program that"
-                        + " reads the binary log, run 'freno forget-host " + source
-                        + "', which forgets only the missing server and keeps "
-                        + source + " in the store" + furtherAdvice,
+                cause + ". Let it replicate from the primary. If it is gone for good, has been replaced, or was a"
+                        + " program that reads the binary log, run 'freno forget-host " + round.qualifyWithStore(name)
+                        + "'" + furtherAdvice,
                 "",
-                false);
+                round.isSkipped(name));
     }
 }

@@ -1,5 +1,7 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.stores.topology.ServerIdentity;
 import dev.freno.server.stores.topology.ServerMatcher;
 import java.util.List;
@@ -28,6 +30,10 @@ record UnreachedReplicas(int leastCount, List<Row> rows) {
     record Row(String serverId, String uuid, long confirmAtMillis, String location) {
         Row(String serverId, String uuid, long confirmAtMillis) {
             this(serverId, uuid, confirmAtMillis, "");
+        }
+
+        InstanceKey name() {
+            return new InstanceKey(ReplicationFindings.SERVER_ID_PREFIX + serverId, InstanceKey.NO_PORT);
         }
 
         ServerIdentity identity() {
@@ -65,6 +71,12 @@ record UnreachedReplicas(int leastCount, List<Row> rows) {
     UnreachedReplicas withoutRows(Predicate<Row> condition) {
         return new UnreachedReplicas(
                 leastCount, rows.stream().filter(condition.negate()).toList());
+    }
+
+    /** Returns this evidence without the servers that an operator has named in {@code forget-host}. */
+    UnreachedReplicas withoutNamed(Predicate<InstanceKey> isNamed) {
+        return new UnreachedReplicas(isNamed.test(ReplicationFindings.UNLISTED_REPLICAS) ? 0 : leastCount, rows)
+                .withoutRows(row -> isNamed.test(row.name()));
     }
 
     UnreachedReplicas withConfirmedReplicasOf(UnreachedReplicas other) {

@@ -130,4 +130,21 @@ class MySqlDiscoveryTest {
         assertThat(findProblems()).isEmpty();
         assertThat(findHosts()).containsExactly(primary.key());
     }
+
+    /** The advice was forget-host of the primary, which dropped all missing servers at once. */
+    @Test
+    void serverWithoutAnAddressIsForgottenByItsOwnName() {
+        startDiscovery(primary);
+        String port = "" + spare.key().port();
+        primary.server.replicas = List.of(List.of("7", "u7", "", port), List.of("8", "u8", "", port));
+        assertThat(findProblems()).isNotEmpty();
+        primary.server.replicas = List.of();
+        forget("server-id-7@shop");
+        assertThat(findProblems())
+                .singleElement()
+                .extracting(Problem::text)
+                .asString()
+                .contains("'freno forget-host server-id-8@shop'")
+                .doesNotContain(primary.key().toString());
+    }
 }

@@ -202,26 +202,17 @@ final class KnownServers {
     }
 
     /**
-     * Drops all servers if a seed leads to an unrelated cluster, such as a new container. While a known server still
-     * answers, nothing is dropped, because the seed may be a former primary that is being rebuilt.
+     * Drops all servers, because the seeds lead to another cluster.
      *
      * @param hasOtherSeeds whether the operator has changed the seeds, and so may mean another cluster
      */
-    void startAfreshIfClusterIsNew(boolean hasOtherSeeds) {
-        boolean hasAnsweringSeed = seeds.stream().anyMatch(seed -> poller.reportOf(seed) != null);
-        Stream<InstanceKey> witnesses = hasOtherSeeds
-                ? findSeedsAndTheirSources().stream()
-                : Stream.concat(seeds.stream(), addresses().stream());
-        if (hasAnsweringSeed
-                && (hasOtherSeeds || anyMatch(server -> server.identity().isKnown()))
-                && witnesses.noneMatch(this::leadsToKnownCluster)) {
-            all().forEach(this::supersede);
-            if (hasOtherSeeds) {
-                superseded.clear();
-            }
-            unassignedRows.clear();
-            forgotten.clear();
+    void startAfresh(boolean hasOtherSeeds) {
+        all().forEach(this::supersede);
+        if (hasOtherSeeds) {
+            superseded.clear();
         }
+        unassignedRows.clear();
+        forgotten.clear();
     }
 
     private void supersede(KnownServer server) {
@@ -237,7 +228,8 @@ final class KnownServers {
 
     /**
      * Returns the addresses at which a superseded server answers again, like the original of a clone that has its
-     * {@code server_uuid}. Stops polling each address that answers.
+     * {@code server_uuid}. A restored replica has a new UUID, and counts once it has a channel to the cluster.
+     * Stops polling an address at which an unrelated server answers.
      */
     List<InstanceKey> findReturnedServers(Predicate<InstanceKey> isIgnored) {
         List<InstanceKey> addresses =
@@ -246,45 +238,19 @@ final class KnownServers {
         List<InstanceKey> returned = new ArrayList<>();
         for (InstanceKey address : addresses) {
             ServerPoller.Report report = poller.reportOf(address);
-            if (report != null
-                    && ServerMatcher.isRestartOf(
-                            Objects.requireNonNull(superseded.remove(address)), report.identity())) {
+            if (report == null) {
+                continue;
+            }
+            ServerIdentity former = Objects.requireNonNull(superseded.get(address));
+            if (ServerMatcher.isRestartOf(former, report.identity())
+                    || report.sources().stream().anyMatch(source -> hasAddress(source) || seeds.contains(source))) {
                 returned.add(address);
+                superseded.remove(address);
+            } else if (!ServerMatcher.replacesAtSameAddress(former, report.identity())) {
+                superseded.remove(address);
             }
         }
         return returned;
-    }
-
-    /** A new seed may be a new replica, which on MariaDB shows the known history only through its sources. */
-    private List<InstanceKey> findSeedsAndTheirSources() {
-        List<InstanceKey> found = new ArrayList<>(seeds);
-        for (int i = 0; i < found.size(); i++) {
-            ServerPoller.Report report = poller.reportOf(found.get(i));
-            if (report != null) {
-                poller.poll(report.sources());
-                report.sources().stream()
-                        .filter(source -> !found.contains(source))
-                        .forEach(found::add);
-            }
-        }
-        return found;
-    }
-
-    private boolean leadsToKnownCluster(InstanceKey address) {
-        ServerPoller.Report report = poller.reportOf(address);
-        ServerPoller.PollFailure failure = poller.failureOf(address);
-        return report == null
-                // A server that refuses the login is running, and may well be the known one.
-                ? (failure != null && failure.kind().isLoginRefused()) || isSourceOfAnsweringSeed(address)
-                : Stream.concat(all().stream().map(KnownServer::identity), forgotten.values().stream())
-                        .anyMatch(known -> ServerMatcher.isSameCluster(known, report.identity()));
-    }
-
-    private boolean isSourceOfAnsweringSeed(InstanceKey address) {
-        return hasAddress(address)
-                && seeds.stream()
-                        .flatMap(seed -> Stream.ofNullable(poller.reportOf(seed)))
-                        .anyMatch(seed -> seed.sources().contains(address));
     }
 
     /**

@@ -142,7 +142,9 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                             servers.addresses().stream()
                                     .filter(server -> settings.replicas().isEmpty() && !round.isIgnored(server)))
                     .toList());
-            servers.startAfreshIfClusterIsNew(hasOtherSeeds);
+            if (new NewClusterDetector(servers, settings.seeds(), poller).isClusterNew(hasOtherSeeds)) {
+                servers.startAfresh(hasOtherSeeds);
+            }
             expired = forgetsServers ? new AbsentMySqlServers(round, mySql).forgetExpired(absences) : List.of();
             result = new MySqlSearch(round, mySql, !login.isPrimaryConfigured()).run();
         } else {

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param origins what the servers of one cluster share: the UUIDs in MySQL's GTID set, or PostgreSQL's system
  *     identifier. MariaDB has no such id, so these are its location, and each {@code server_id} in its GTID history
  *     together with the data directory
- * @param progress a number that a server does not lose: the highest sequence number in MariaDB's GTIDs, rounded down to
+ * @param progress a number that only a reset lowers: the highest sequence number in MariaDB's GTIDs, rounded down to
  *     a power of two so that it seldom changes, or PostgreSQL's timeline; 0 on MySQL
  */
 public record ServerIdentity(String serverId, String uuid, String location, Set<String> origins, long progress) {

@@ -147,4 +147,24 @@ class MySqlDiscoveryTest {
                 .contains("'freno forget-host server-id-8@shop'")
                 .doesNotContain(primary.key().toString());
     }
+
+    /** A primary that was restored without auto.cnf counted as a new cluster, so its replica was dropped. */
+    @Test
+    void replicaStaysKnownWhenThePrimaryIsRestoredInPlace() {
+        startDiscovery(primary);
+        cutOffReplica();
+        primary.server = new Server(1, "restored1", "db1");
+        assertThat(findHosts()).contains(replica.key());
+    }
+
+    @Test
+    void replicaThatIsRestoredInANewContainerCountsOnceItHasAChannelToThePrimary() {
+        startDiscovery(primary);
+        cutOffReplica();
+        primary.server = new Server(1, "restored1", "container1");
+        replica.server = new Server(2, "restored2", "container2");
+        assertThat(findHosts()).containsExactly(primary.key());
+        replica.disconnectFrom(primary);
+        assertThat(findHosts()).contains(replica.key());
+    }
 }

@@ -57,7 +57,7 @@ public record ReplicationFindings(
     /** Returns the hosts that lead to another server than in the earlier findings. */
     public List<InstanceKey> findMovedHosts(ReplicationFindings earlier) {
         return serversByHost.entrySet().stream()
-                .filter(host -> !ServerMatcher.isSameServer(
+                .filter(host -> !ServerMatcher.isSameProcess(
                         host.getValue(), earlier.serversByHost.getOrDefault(host.getKey(), host.getValue())))
                 .map(Map.Entry::getKey)
                 .toList();

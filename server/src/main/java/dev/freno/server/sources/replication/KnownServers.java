@@ -267,8 +267,10 @@ final class KnownServers {
             return null;
         }
         return servers.values().stream()
-                .filter(other ->
-                        !other.address().equals(address) && leadsTo(address, other) && leadsTo(other.address(), other))
+                .filter(other -> !ServerMatcher.isSameServer(other.identity(), replica.identity())
+                        && !other.address().equals(address)
+                        && leadsTo(address, other)
+                        && leadsTo(other.address(), other))
                 .map(KnownServer::address)
                 .findFirst()
                 .orElse(null);
@@ -321,13 +323,9 @@ final class KnownServers {
         forgotten.remove(address);
         Stream.ofNullable(displaced.remove(address)).forEach(this::put);
         all().stream()
-                .filter(server ->
-                        server.hasAddress(address) && !ServerMatcher.isSameServer(identity, server.identity()))
+                .filter(server -> server.hasAddress(address) && !isReportOf(server, identity))
                 .forEach(server -> takeAddressFrom(server, address, identity));
-        KnownServer same = servers.values().stream()
-                .filter(server -> ServerMatcher.isSameServer(identity, server.identity()))
-                .findFirst()
-                .orElse(null);
+        KnownServer same = findEntryOf(address, identity);
         if (same == null) {
             displaced.values().removeIf(server -> matcher.replaces(server.identity(), identity));
             for (KnownServer server : all()) {
@@ -336,7 +334,7 @@ final class KnownServers {
                     recordFormerIdentity(server.identity());
                 }
             }
-            put(new KnownServer(address, Set.of(), identity, isReplica, UnreachedReplicas.NONE));
+            put(new KnownServer(address, Set.of(), identity.withoutProcessMark(), isReplica, UnreachedReplicas.NONE));
             return;
         }
         InstanceKey chosen = isBetterAddress(address, same) ? address : same.address();
@@ -354,7 +352,25 @@ final class KnownServers {
         if (!chosen.equals(same.address())) {
             servers.remove(same.address());
         }
-        put(new KnownServer(chosen, aliases, identity, isReplica, same.unreached()));
+        put(new KnownServer(chosen, aliases, identity.withoutProcessMark(), isReplica, same.unreached()));
+    }
+
+    /**
+     * Returns the entry of the server that answers at an address; null if the server is new. Drops the address's own entry
+     * if another entry leads to the same process, as when two Services have moved one after the other.
+     */
+    private @Nullable KnownServer findEntryOf(InstanceKey address, ServerIdentity reported) {
+        KnownServer entry = servers.values().stream()
+                .filter(server -> isReportOf(server, reported))
+                .min(Comparator.comparing((KnownServer server) -> !leadsTo(server.address(), server))
+                        .thenComparing(server -> !server.aliases().contains(address)))
+                .orElse(null);
+        KnownServer duplicate = servers.get(address);
+        if (duplicate != null && !duplicate.equals(entry)) {
+            servers.remove(address);
+            unassignedRows.addAll(duplicate.unreached().confirmedRows());
+        }
+        return entry;
     }
 
     /**
@@ -441,6 +457,15 @@ final class KnownServers {
 
     private boolean leadsTo(InstanceKey address, KnownServer server) {
         ServerPoller.Report report = poller.reportOf(address);
-        return report != null && ServerMatcher.isSameServer(report.identity(), server.identity());
+        return report != null && isReportOf(server, report.identity());
+    }
+
+    /** Returns whether a report of this round comes from a known server, and not from a twin that runs beside it. */
+    boolean isReportOf(KnownServer server, ServerIdentity reported) {
+        ServerPoller.Report atOwnAddress = poller.reportOf(server.address());
+        boolean isTwin = atOwnAddress != null
+                && ServerMatcher.isSameServer(atOwnAddress.identity(), reported)
+                && !ServerMatcher.isSameProcess(atOwnAddress.identity(), reported);
+        return ServerMatcher.isSameServer(reported, server.identity()) && !isTwin;
     }
 }

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class MySqlReportReader {
     /** Reads the global {@code server_id}, because a MariaDB session keeps the value that it had at the login. */
     private static final String SERVER =
             "select @@global.server_id as id, @@hostname as hostname, @@port as port, @@datadir as datadir,"
-                    + " current_user() as account, ";
+                    + " current_user() as account, uuid() as generated_uuid, ";
 
     private static final String MYSQL_SERVER =
             SERVER + "@@server_uuid as uuid, left(@@global.gtid_executed, 4096) as gtids";
@@ -48,6 +49,7 @@ final class MySqlReportReader {
             + " ('wsrep_cluster_size', 'Slaves_connected', 'Slave_running')";
 
     private static final Pattern UUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    private static final Pattern TIME_BASED_UUID = Pattern.compile("\\w{8}-\\w{4}-1\\w{3}-(.+)");
     private static final Pattern MARIADB_GTID = Pattern.compile("\\d+-(\\d+)-(\\d+)");
 
     private final SqlConnection connection;
@@ -117,7 +119,21 @@ final class MySqlReportReader {
                         .max()
                         .orElse(0);
         return new ServerIdentity(
-                server.get("id"), server.get("uuid"), location, origins, Long.highestOneBit(progress));
+                server.get("id"),
+                server.get("uuid"),
+                location,
+                origins,
+                Long.highestOneBit(progress),
+                toProcessMark(server.get("generated_uuid")));
+    }
+
+    /**
+     * Returns the last two groups of a result of {@code UUID()}: a clock sequence that the server process draws at random,
+     * and the machine's MAC address. The uptime would not do, because two pods can start in the same second.
+     */
+    private static String toProcessMark(String generatedUuid) {
+        Matcher groups = TIME_BASED_UUID.matcher(generatedUuid);
+        return groups.matches() ? groups.group(1) : "";
     }
 
     private @Nullable List<Channel> readChannels() throws SQLException {

@@ -14,7 +14,8 @@ import java.util.Set;
  * evidence that is needed depends on what else is known:
  *
  * <ul>
- *   <li>Two addresses lead to one server only if all values are equal: {@link #isSameServer}.
+ *   <li>Two addresses lead to one server only if all values are equal: {@link #isSameServer}. Pods from one manifest
+ *       agree in all their settings, so two addresses that answer at the same time also need {@link #isSameProcess}.
  *   <li>A server that freno meets without a link to the cluster needs the UUID, or the location and the history:
  *       {@link #isRestartOf}.
  *   <li>For a server that replicates within the cluster, one value is enough to take the place of a server that no
@@ -37,12 +38,17 @@ public final class ServerMatcher {
         }
     }
 
-    /** Returns whether two sightings agree in everything that a server keeps while it runs. */
+    /** Returns whether two sightings agree in their ids and their location. */
     public static boolean isSameServer(ServerIdentity one, ServerIdentity other) {
         return one.isKnown()
                 && one.serverId().equals(other.serverId())
                 && one.uuid().equals(other.uuid())
                 && one.location().equals(other.location());
+    }
+
+    /** Returns whether two reports come from one server, which has not restarted between them. */
+    public static boolean isSameProcess(ServerIdentity one, ServerIdentity other) {
+        return isSameServer(one, other) && one.processMark().equals(other.processMark());
     }
 
     /** Returns whether two probes have reached one server, which can have several addresses. */

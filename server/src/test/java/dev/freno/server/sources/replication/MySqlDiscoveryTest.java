@@ -167,4 +167,24 @@ class MySqlDiscoveryTest {
         replica.disconnectFrom(primary);
         assertThat(findHosts()).contains(replica.key());
     }
+
+    /** After a cutover to a cluster from the same manifest, the seed still counted as an address of the old primary. */
+    @Test
+    void equalServersThatAnswerAtTheSameTimeAreTwo() {
+        spare.server = primary.server;
+        startDiscovery(spare);
+        assertThat(findHosts()).containsExactlyInAnyOrder(primary.key(), replica.key());
+        spare.server = new Server(1, "u1", "db1");
+        assertThat(findHosts()).containsExactlyInAnyOrder(primary.key(), replica.key(), spare.key());
+        spare.server = primary.server;
+        assertThat(findHosts()).containsExactlyInAnyOrder(primary.key(), replica.key());
+    }
+
+    @Test
+    void probesReconnectWhenTheirAddressMovesToAnEqualServer() {
+        startDiscovery(primary);
+        var before = runRounds().findings();
+        primary.server = new Server(1, "u1", "db1");
+        assertThat(runRounds().findings().findMovedHosts(before)).containsExactly(primary.key());
+    }
 }

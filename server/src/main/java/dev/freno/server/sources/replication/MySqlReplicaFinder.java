@@ -80,11 +80,23 @@ record MySqlReplicaFinder(
                 .toList();
     }
 
+    /** The UUID alone does not show that a row is a known replica, because a copy of the disk keeps {@code auto.cnf}. */
     private boolean isAnsweringAtOwnAddress(ListedReplica row) {
         return round.servers()
                 .anyMatch(server -> row.isServer(server.identity())
-                        && poller.reportOf(server.address()) != null
+                        && row.serverId().equals(server.identity().serverId())
+                        && mayBeConnectedToSource(server)
                         && !round.seeds().contains(server.address()));
+    }
+
+    private boolean mayBeConnectedToSource(KnownServer server) {
+        MySqlReport replica = poller.reportOf(server.address());
+        return replica != null
+                && (replica.channels() == null
+                        || channelsToSource(replica)
+                                .filter(Channel::isConnected)
+                                .map(round.servers()::findAddressOfSource)
+                                .anyMatch(source::equals));
     }
 
     /**

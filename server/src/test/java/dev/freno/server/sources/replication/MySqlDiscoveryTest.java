@@ -187,4 +187,17 @@ class MySqlDiscoveryTest {
         primary.server = new Server(1, "u1", "db1");
         assertThat(runRounds().findings().findMovedHosts(before)).containsExactly(primary.key());
     }
+
+    /** A copy that had kept auto.cnf was taken for the original, and stalled unseen once the original reconnected. */
+    @Test
+    void copyWithTheUuidOfAKnownReplicaIsFound() {
+        startDiscovery(primary);
+        replica.disconnectFrom(primary);
+        spare.server = new Server(3, "u2", "db3");
+        spare.replicateFrom(primary);
+        assertThat(findHosts()).contains(replica.key(), spare.key());
+        spare.disconnectFrom(primary);
+        replica.replicateFrom(primary);
+        assertThat(findHosts()).contains(replica.key(), spare.key());
+    }
 }

@@ -18,7 +18,7 @@ import java.util.Set;
  *       agree in all their settings, so two addresses that answer at the same time also need {@link #isSameProcess}.
  *   <li>A server that freno meets without a link to the cluster needs the UUID, or the location and the history:
  *       {@link #isRestartOf}.
- *   <li>For a server that replicates within the cluster, one value is enough to take the place of a server that no
+ *   <li>For a server that replicates within the cluster, less is enough to take the place of a server that no
  *       longer answers: {@link #replaces}.
  * </ul>
  *
@@ -111,12 +111,14 @@ public final class ServerMatcher {
 
     /**
      * Returns whether a new member of the cluster takes the place of a known server that no longer answers at its
-     * address: it is that server after a restart, or has been rebuilt on the same machine.
+     * address: it is that server after a restart, or has been rebuilt on the same machine. Machines from one image can
+     * share a host name, so on MySQL, whose UUID outlasts a restart, the location alone is not enough.
      */
     public boolean replaces(ServerIdentity known, ServerIdentity member) {
         boolean hasSameServerId = known.isKnown() && known.serverId().equals(member.serverId());
         return hasSameUuid(known, member)
-                || (hasSameLocation(known, member) && (hasSameServerId || hasOwnLocation(known)))
+                || (hasSameLocation(known, member)
+                        && (hasSameServerId || (known.uuid().isEmpty() && hasOwnLocation(known))))
                 || (hasSameServerId && known.uuid().isEmpty() && member.uuid().isEmpty());
     }
 

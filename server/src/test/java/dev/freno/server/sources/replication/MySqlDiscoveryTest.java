@@ -200,4 +200,14 @@ class MySqlDiscoveryTest {
         replica.replicateFrom(primary);
         assertThat(findHosts()).contains(replica.key(), spare.key());
     }
+
+    /** A second replica from the same image took the place of the first one, which was cut off. */
+    @Test
+    void replicaWithOtherIdsDoesNotReplaceOneWithTheSameHostName() {
+        startDiscovery(primary);
+        cutOffReplica();
+        spare.server = new Server(3, "u3", "db2");
+        spare.replicateFrom(primary);
+        assertThat(findHosts()).contains(replica.key(), spare.key());
+    }
 }

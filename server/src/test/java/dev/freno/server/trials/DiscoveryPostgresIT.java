@@ -251,4 +251,24 @@ class DiscoveryPostgresIT {
             node.restartAndExpectRefusal("standby.standby0");
         }
     }
+
+    /** A promoted copy at the address of a retired seed counted as a second primary, and held jobs. */
+    @Test
+    void copyAtARetiredSeedHoldsNoJobs() {
+        try (PostgresCluster cluster = startCluster(1);
+                SeededNode node =
+                        SeededNode.ofPostgres(directory, cluster.standby(0).address())) {
+            PostgresServer copy = cluster.standby(0);
+            node.awaitAllowed();
+            copy.alterSystemSetting("primary_conninfo", "");
+            node.awaitRefusal("standby.standby0", "forget-host");
+            node.run("forget-host", copy.address());
+            node.run("forget-host", "standby.standby0");
+            node.awaitAllowed();
+            copy.execute("select pg_promote()");
+            node.restart();
+            node.awaitAllowed();
+            assertThat(node.hasHost(copy.address())).isFalse();
+        }
+    }
 }

@@ -97,6 +97,11 @@ final class KnownServers {
         return retired;
     }
 
+    /** Returns the seeds that are not retired. A retired address may be reused for anything, such as a staging copy. */
+    List<InstanceKey> activeSeeds() {
+        return seeds.stream().filter(seed -> !forgotten.containsKey(seed)).toList();
+    }
+
     Map<InstanceKey, ServerIdentity> superseded() {
         return superseded;
     }
@@ -166,6 +171,11 @@ final class KnownServers {
             forgotten.clear();
         }
         superseded.keySet().removeIf(isNamed);
+        // A PostgreSQL standby can be a seed without being a known server.
+        seeds.stream()
+                .filter(seed -> !servers.isEmpty() && !hasAddress(seed) && !forgotten.containsKey(seed))
+                .filter(isNamed)
+                .forEach(seed -> retire(seed, ServerIdentity.UNKNOWN));
         for (KnownServer server : all()) {
             List<InstanceKey> addresses = Stream.concat(Stream.of(server.address()), server.aliases().stream())
                     .toList();

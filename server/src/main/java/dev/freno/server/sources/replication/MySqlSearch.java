@@ -123,12 +123,35 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
     private void addSeed(InstanceKey seed) {
         KnownServers servers = round.servers();
         MySqlReport report = poller.reportOf(seed);
-        ServerIdentity retired = servers.forgotten().get(seed);
-        if (report != null && (retired == null || !ServerMatcher.isSameServer(retired, report.identity()))) {
+        boolean isRetired = servers.forgotten().containsKey(seed);
+        if (report != null && (!isRetired || hasJoinedCluster(report))) {
             recordIfAnswering(seed);
-        } else if (retired == null && !servers.hasAddress(seed)) {
+        } else if (!isRetired && !servers.hasAddress(seed)) {
             servers.put(KnownServer.neverReached(seed, false));
         }
+    }
+
+    /** Returns whether the server at a retired seed is a known one, or has running replication with a known one. */
+    private boolean hasJoinedCluster(MySqlReport candidate) {
+        return round.servers().anyMatch(server -> {
+            MySqlReport member = poller.reportOf(server.address());
+            return round.servers().isReportOf(server, candidate.identity())
+                    || (member != null
+                            && (streamsFrom(candidate, member) || streamsFrom(member, candidate))
+                            && !hasIdsOfKnownServer(candidate));
+        });
+    }
+
+    /** A copy of a whole MariaDB cluster has the same ids, so its channels and rows prove nothing. */
+    private boolean hasIdsOfKnownServer(MySqlReport candidate) {
+        ServerIdentity ids = candidate.identity();
+        return round.servers().anyMatch(server -> ServerMatcher.hasIds(server.identity(), ids.serverId(), ids.uuid()));
+    }
+
+    private static boolean streamsFrom(MySqlReport replica, MySqlReport source) {
+        return isListed(replica.identity(), List.of(source))
+                && replica.readableChannels().stream()
+                        .anyMatch(channel -> channel.isConnected() && channel.leadsTo(source.identity()));
     }
 
     /**
@@ -356,7 +379,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
 
     /** Returns the seed's server if the store cannot derive from the replication status that it is the primary. */
     private @Nullable InstanceKey findAssumedPrimary() {
-        for (InstanceKey seed : round.seeds()) {
+        for (InstanceKey seed : round.servers().activeSeeds()) {
             MySqlReport report = poller.reportOf(seed);
             if (report != null
                     && (report.channels() == null

@@ -4,6 +4,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.stores.topology.ServerMatcher;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +140,13 @@ record PostgresReport(
             }
             return QueryResult.EMPTY;
         }
+    }
+
+    /** Returns whether this server is a given primary, or receives the WAL of that primary's timeline. */
+    boolean isOrFollows(ServerIdentity primary) {
+        return isStandby
+                ? identity.serverId().equals(primary.serverId()) && receivedTimeline == primary.progress()
+                : ServerMatcher.isSameServer(identity, primary);
     }
 
     @Override

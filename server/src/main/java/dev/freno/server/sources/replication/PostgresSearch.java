@@ -35,11 +35,12 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
         KnownServers servers = round.servers();
         List<InstanceKey> named = round.settings().replicas();
         Set<InstanceKey> visited = new LinkedHashSet<>();
-        followSources(round.seeds(), visited);
+        reinstateSeedsThatHaveRejoined();
+        followSources(findSeeds(), visited);
         followSources(findKnown(false), visited);
         // Another system identifier at the seeds starts afresh, unless the known primary is still running: the seed
         // may then be a standby whose machine has been reinstalled.
-        Set<String> clusters = systemIdsAt(round.seeds());
+        Set<String> clusters = systemIdsAt(findSeeds());
         List<Problem> problems = new ArrayList<>();
         if (!clusters.isEmpty()
                 && servers.anyMatch(server -> server.identity().isKnown())
@@ -69,7 +70,7 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
         if (!primaries.isEmpty()) {
             recordPrimaries(primaries);
         }
-        List<InstanceKey> hosts = findKnown(false).isEmpty() ? round.seeds() : findKnown(false);
+        List<InstanceKey> hosts = findKnown(false).isEmpty() ? findSeeds() : findKnown(false);
         if (named.isEmpty()) {
             problems.addAll(findProblems(hosts));
         }
@@ -78,6 +79,27 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
                 named.stream().filter(replica -> !round.isIgnored(replica)).toList(),
                 problems,
                 null);
+    }
+
+    /** Returns the seeds to search from. Retired seeds count only if no primary is known. */
+    private List<InstanceKey> findSeeds() {
+        return findKnown(false).isEmpty() ? round.seeds() : round.servers().activeSeeds();
+    }
+
+    /** Ends the retirement of each seed that leads to a known primary, or to a standby that receives its WAL. */
+    private void reinstateSeedsThatHaveRejoined() {
+        List<InstanceKey> retired = round.seeds().stream()
+                .filter(round.servers().forgotten()::containsKey)
+                .toList();
+        poller.pollSparingly(retired);
+        for (InstanceKey seed : retired) {
+            PostgresReport report = poller.reportOf(seed);
+            if (report != null
+                    && round.servers()
+                            .anyMatch(server -> !server.isReplica() && report.isOrFollows(server.identity()))) {
+                round.servers().forgotten().remove(seed);
+            }
+        }
     }
 
     /** Returns a known primary that still answers as a primary with its system identifier; null if there is none. */
@@ -95,7 +117,7 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
     }
 
     private List<Problem> describeSeedsOfAnotherCluster(InstanceKey primary) {
-        return round.seeds().stream()
+        return findSeeds().stream()
                 .filter(seed -> poller.reportOf(seed) != null)
                 .map(seed -> new Problem(
                         seed,
@@ -270,10 +292,8 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
                         ProbeFailureKind.REPLICATION_BROKEN,
                         standby
                                 + " is a standby that receives no WAL. Correct its primary_conninfo, or look for the reason in its"
-                                + " log. To go on without it, run 'freno skip-host " + standby + "'"
-                                + (round.seeds().contains(standby)
-                                        ? ""
-                                        : ", or if it is retired, 'freno forget-host " + standby + "'"),
+                                + " log. To go on without it, run 'freno skip-host " + standby
+                                + "', or if it is retired, 'freno forget-host " + standby + "'",
                         "",
                         true)));
         return problems;
@@ -301,7 +321,7 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
      * fails to follow the new one. Aurora has no timeline, and its readers need no source.
      */
     private Stream<InstanceKey> findDetachedStandbys(List<InstanceKey> hosts) {
-        return Stream.concat(round.seeds().stream(), findServersLeftBehind().stream())
+        return Stream.concat(findSeeds().stream(), findServersLeftBehind().stream())
                 .distinct()
                 .filter(address -> {
                     PostgresReport standby = poller.reportOf(address);

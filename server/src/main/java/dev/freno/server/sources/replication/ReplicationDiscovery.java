@@ -142,7 +142,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                             servers.addresses().stream()
                                     .filter(server -> settings.replicas().isEmpty() && !round.isIgnored(server)))
                     .toList());
-            if (new NewClusterDetector(servers, settings.seeds(), poller).isClusterNew(hasOtherSeeds)) {
+            if (new NewClusterDetector(servers, servers.activeSeeds(), poller).isClusterNew(hasOtherSeeds)) {
                 servers.startAfresh(hasOtherSeeds);
             }
             expired = forgetsServers ? new AbsentMySqlServers(round, mySql).forgetExpired(absences) : List.of();
@@ -153,7 +153,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                     ? new AbsentStandbys(round, postgres, standbys).forgetExpired(absences, result.hosts())
                     : List.of();
         }
-        for (InstanceKey seed : settings.seeds()) {
+        for (InstanceKey seed : servers.activeSeeds()) {
             result = result.withProblem(isOfJob() ? null : round.findRefusingSeed(seed, poller.rejectionOf(seed)));
         }
         recordServersAt(result.hosts(), servers, poller);

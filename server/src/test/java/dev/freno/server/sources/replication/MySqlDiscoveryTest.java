@@ -210,4 +210,22 @@ class MySqlDiscoveryTest {
         spare.replicateFrom(primary);
         assertThat(findHosts()).contains(replica.key(), spare.key());
     }
+
+    /** A staging copy at the address of a retired seed joined the store, and held jobs. */
+    @Test
+    void retiredSeedCountsOnlyOnceItsServerReplicates() {
+        startDiscovery(replica);
+        cutOffReplica();
+        forget(replica.key());
+        replica.server = new Server(7, "u7", "staging");
+        assertThat(findHosts()).containsExactly(primary.key());
+        assertThat(findProblems()).isEmpty();
+
+        Server restarting = primary.server;
+        primary.server = null;
+        assertThat(findHosts()).containsExactly(primary.key());
+        primary.server = restarting;
+        replica.replicateFrom(primary);
+        assertThat(findHosts()).contains(replica.key());
+    }
 }

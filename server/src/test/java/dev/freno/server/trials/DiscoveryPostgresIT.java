@@ -271,4 +271,24 @@ class DiscoveryPostgresIT {
             assertThat(node.hasHost(copy.address())).isFalse();
         }
     }
+
+    /** After pg_upgrade, checks got 200 although a seed was a standby of the former cluster. */
+    @Test
+    void seedThatIsAStandbyOfTheFormerClusterRefusesChecksUntilForgetHost() {
+        try (PostgresCluster cluster = startCluster(1);
+                PostgresCluster upgraded = startCluster(0);
+                FaultProxy primary = FaultProxy.startForPort(cluster.primary().port());
+                SeededNode node = SeededNode.ofPostgres(
+                        directory,
+                        "127.0.0.1:" + primary.port() + "\", \""
+                                + cluster.standby(0).address())) {
+            String standby = cluster.standby(0).address();
+            node.awaitAllowed();
+            cluster.primary().stop();
+            primary.redirectToPort(upgraded.primary().port());
+            node.restartAndExpectRefusal("another system identifier", "freno forget-host " + standby);
+            node.run("forget-host", standby);
+            node.awaitAllowed();
+        }
+    }
 }

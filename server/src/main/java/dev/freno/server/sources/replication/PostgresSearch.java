@@ -286,6 +286,9 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
                         host, ProbeFailureKind.NO_DATA, host + hidden, "GRANT pg_monitor TO " + report.role(), false));
             }
         }
+        findSeeds().stream()
+                .filter(seed -> isStandbyOfOtherCluster(seed, hosts))
+                .forEach(seed -> problems.add(describeStandbyOfOtherCluster(seed)));
         findDetachedStandbys(hosts)
                 .forEach(standby -> problems.add(new Problem(
                         standby,
@@ -297,6 +300,27 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
                         "",
                         true)));
         return problems;
+    }
+
+    /** {@code pg_upgrade} gives the primary a new system identifier, while the old standbys keep serving reads. */
+    private boolean isStandbyOfOtherCluster(InstanceKey seed, List<InstanceKey> hosts) {
+        PostgresReport report = poller.reportOf(seed);
+        Set<String> clusters = systemIdsAt(hosts);
+        return report != null
+                && report.isStandby()
+                && !clusters.isEmpty()
+                && !clusters.contains(report.identity().serverId());
+    }
+
+    private static Problem describeStandbyOfOtherCluster(InstanceKey seed) {
+        return new Problem(
+                seed,
+                ProbeFailureKind.REPLICATION_BROKEN,
+                seed + " is a standby with another system identifier than the primary, as after pg_upgrade. Rebuild it."
+                        + " To go on without it, run 'freno skip-host " + seed
+                        + "', or if it is retired, 'freno forget-host " + seed + "'",
+                "",
+                true);
     }
 
     /** Returns whether the store holds jobs for a standby under its name already, so that one skip is enough. */

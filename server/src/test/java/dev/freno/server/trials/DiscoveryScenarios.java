@@ -3,10 +3,13 @@ package dev.freno.server.trials;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.FreePorts;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -223,6 +226,26 @@ abstract class DiscoveryScenarios {
                 node.run("skip-host", "127.0.0.1:" + port);
                 node.awaitAllowed();
             }
+        }
+    }
+
+    /** On a primary without replicas, one run of gh-ost with its own server_id held jobs until forget-host. */
+    @Test
+    void programThatAlsoWorksInASchemaIsNotRemembered() throws SQLException {
+        detach(second, first);
+        detach(third, first);
+        DatabaseAccount account = new DatabaseAccount("copier", ReplicaSet.PASSWORD);
+        try (SeededNode node = startNode();
+                Connection applier = first.connect(account, "&allowPublicKeyRetrieval=true")) {
+            applier.setCatalog("information_schema");
+            node.awaitAllowed();
+            try (var _ = new BinlogReader(
+                    first, 79, FreePorts.allocate(), UUID.randomUUID().toString())) {
+                node.awaitRefusal("server_id 79");
+                // The first round may have seen the row before the session.
+                node.restartAndExpectRefusal("server_id 79");
+            }
+            node.awaitAllowed();
         }
     }
 }

@@ -21,8 +21,9 @@ import java.util.stream.Stream;
  *
  * <p>A row of {@code SHOW REPLICAS} at whose address no database answers is a replica behind a firewall, or a program
  * that reads the binary log, such as gh-ost. It holds jobs while it is listed. It counts as a program, which may leave,
- * if it has another account than the known replicas, or leaves soon and has no UUID. Otherwise, it is remembered: as a
- * known server if it stays at one address, and else by the {@link UnreachedReplicaTracker}.
+ * if it has another account than the known replicas, also works in a schema, or leaves soon and has no UUID. Otherwise,
+ * it is remembered: as a known server if it stays at one address, and else by the {@link UnreachedReplicaTracker}. A row
+ * with the default id of gh-ost holds no jobs at all, because gh-ost would wait for itself.
  *
  * @param report the report of the source
  */
@@ -122,9 +123,15 @@ record MySqlReplicaFinder(
         ServerPoller.PollFailure failure = poller.failureOf(address);
         return failure != null
                 && round.now().nanos() - failure.sinceNanos() >= UnreachedReplicaTracker.MAX_VISIT.toNanos()
+                && !isRecordedAsProgram(row)
                 && !isForgotten(row)
                 && !round.isServerIdLeftOut(row.serverId())
                 && !round.isSkipped(address);
+    }
+
+    private boolean isRecordedAsProgram(ListedReplica row) {
+        return round.servers()
+                .anyMatch(server -> server.unreached().rows().contains(UnreachedReplicas.Row.ofProgram(row)));
     }
 
     private boolean refusesLogin(InstanceKey address) {
@@ -154,7 +161,9 @@ record MySqlReplicaFinder(
     }
 
     private List<ListedReplica> findUnknownRows() {
-        return wantedRows().stream().filter(row -> !isKnown(row)).toList();
+        return wantedRows().stream()
+                .filter(row -> !isKnown(row) && !row.hasGhostDefaults())
+                .toList();
     }
 
     /** Returns the unknown rows that no operator has left out, and that no host of the store stands for. */
@@ -310,7 +319,8 @@ record MySqlReplicaFinder(
 
     private Problem describeUnknownRow(ListedReplica row) {
         String replica = "the replica with server_id " + row.serverId() + " of " + source;
-        String ifProgram = "If it is a program that reads the binary log, such as gh-ost or a CDC connector, ";
+        String ifProgram = "If it is a program that reads the binary log, such as gh-ost or a CDC connector, "
+                + round.adviseIgnoringServerId(row.serverId());
         List<InstanceKey> unreachable = report.possibleAddressesOf(row).stream()
                 .filter(address -> !round.servers().hasAddress(address) && poller.failureOf(address) != null)
                 .toList();
@@ -321,14 +331,12 @@ record MySqlReplicaFinder(
                     address,
                     failure.kind(),
                     "freno cannot log in to " + replica + " at " + address + " (" + failure.detail() + "). " + ifProgram
-                            + "wait until it disconnects, or " + round.adviseIgnoring(address.toString())
                             + ". If freno reaches it at another address, " + round.adviseNaming("all replicas"),
                     "",
                     true);
         }
         return problemOfSource(
-                "freno finds no address of " + replica + ". " + ifProgram + "wait until it disconnects, or "
-                        + round.adviseIgnoringServerId(row.serverId())
+                "freno finds no address of " + replica + ". " + ifProgram
                         + ". Otherwise, set report_host and report_port on the replica, or "
                         + round.adviseNaming("all replicas")
                         + (report.hidesDumpThreads() ? ", or let freno see their connections" : ""),

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the rows of {@code SHOW REPLICAS}; null if the account may not list them
  * @param dumpThreads the sessions that read its binary log, as far as the account may see them
  * @param dumpAccounts the account of each session that reads its binary log, also on MariaDB
+ * @param programCount how many of those sessions belong to a client that also works in a schema, as gh-ost does and a
+ *     replica does not; 0 if they were not counted
  * @param connectedReplicas the number of sessions that read its binary log; -1 on MySQL if the account sees none
  * @param isReplicating MariaDB's {@code Slave_running}, if the channels cannot be read
  * @param cluster whether it has peers that {@code SHOW REPLICAS} omits
@@ -25,6 +27,7 @@ record MySqlReport(
         @Nullable List<ListedReplica> replicas,
         List<DumpThread> dumpThreads,
         List<String> dumpAccounts,
+        int programCount,
         int connectedReplicas,
         boolean isReplicating,
         ClusterMembership cluster,
@@ -54,6 +57,11 @@ record MySqlReport(
      * @param host empty if a MySQL replica has no {@code report_host}
      */
     record ListedReplica(String serverId, String uuid, String host, int port) {
+        /** gh-ost registers with its host name, and with this id unless {@code --replica-server-id} is set. */
+        boolean hasGhostDefaults() {
+            return serverId.equals("99999") && !host.isEmpty();
+        }
+
         boolean isServer(ServerIdentity server) {
             return ServerMatcher.hasIds(server, serverId, uuid);
         }
@@ -75,6 +83,10 @@ record MySqlReport(
                 .flatMap(host -> Stream.ofNullable(MySqlReportReader.toAddress(host, row.port())))
                 .distinct()
                 .toList();
+    }
+
+    boolean areAllReadersPrograms() {
+        return programCount >= Math.max(listedReplicas().size(), dumpAccounts.size());
     }
 
     boolean isReplica() {

@@ -43,6 +43,15 @@ final class MySqlReportReader {
 
     private static final String DUMP_THREADS =
             "select id, user, host, command from information_schema.processlist where command like 'Binlog Dump%'";
+
+    /** Counts the readers of the binary log whose account also uses a schema from the same host, apart from freno's. */
+    private static final String PROGRAMS = """
+            select sum(command like 'Binlog Dump%') as readers from information_schema.processlist
+            where user <> substring_index(user(), '@', 1)
+            group by user, left(host, char_length(host) - locate(':', reverse(host)))
+            having readers > 0 and sum(db is not null and command not like 'Binlog Dump%') > 0
+            """;
+
     private static final String GROUP_MEMBERS =
             "select member_id from performance_schema.replication_group_members where member_id <> ''";
     private static final String STATUS = "show global status where variable_name in"
@@ -61,10 +70,15 @@ final class MySqlReportReader {
     }
 
     static MySqlReport read(SqlConnection connection) throws SQLException {
-        return new MySqlReportReader((MySqlConnection) connection).readReport();
+        return read(connection, false);
     }
 
-    private MySqlReport readReport() throws SQLException {
+    /** @param countsPrograms whether to scan the process list once more, for {@link MySqlReport#programCount} */
+    static MySqlReport read(SqlConnection connection, boolean countsPrograms) throws SQLException {
+        return new MySqlReportReader((MySqlConnection) connection).readReport(countsPrograms);
+    }
+
+    private MySqlReport readReport(boolean countsPrograms) throws SQLException {
         Row server = query(version.mariaDb() ? MARIADB_SERVER : MYSQL_SERVER).getFirst();
         Map<String, String> status = connection.query(STATUS).valuesByName();
         List<Channel> channels = readChannels();
@@ -83,6 +97,7 @@ final class MySqlReportReader {
                 replicas,
                 threads,
                 readers.stream().map(DumpThread::user).toList(),
+                countsPrograms && !readers.isEmpty() ? countPrograms() : 0,
                 threads.isEmpty() ? Integer.parseInt(status.getOrDefault("slaves_connected", "-1")) : threads.size(),
                 channels == null && "ON".equals(status.get("slave_running")),
                 !status.getOrDefault("wsrep_cluster_size", "").matches("0?|1")
@@ -176,6 +191,12 @@ final class MySqlReportReader {
                 .map(row -> new DumpThread(
                         row.get("id"), row.get("user"), row.get("host").replaceFirst(":\\d+$", ""), row.get("command")))
                 .toList());
+    }
+
+    private int countPrograms() throws SQLException {
+        return query(PROGRAMS).stream()
+                .mapToInt(row -> (int) Double.parseDouble(row.get("readers")))
+                .sum();
     }
 
     private boolean hasGroupPeers() throws SQLException {

@@ -10,6 +10,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWritable;
+import dev.freno.server.net.SqlConnection;
 import dev.freno.server.sources.DiscoveredHosts;
 import dev.freno.server.sources.HostControls;
 import dev.freno.server.sources.HostDiscoverySource;
@@ -18,6 +19,7 @@ import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.stores.topology.ServerIdentity;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -82,8 +84,15 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         this.moments = moments;
         this.createdMillis = moments.now().epochMillis();
         this.absences = new AbsenceTimer(settings.forgetAfter());
-        this.mySql = new ServerPoller<>(login, MySqlReportReader::read, moments);
+        this.mySql = new ServerPoller<>(login, this::readMySqlReport, moments);
         this.postgres = new ServerPoller<>(login, PostgresReport::read, moments);
+    }
+
+    /** Once a replica is known, its account tells programs from replicas, which costs no further query. */
+    private MySqlReport readMySqlReport(SqlConnection connection) throws SQLException {
+        KnownCluster latest = published;
+        return MySqlReportReader.read(
+                connection, latest == null || latest.servers().stream().noneMatch(KnownServer::isReplica));
     }
 
     @Override

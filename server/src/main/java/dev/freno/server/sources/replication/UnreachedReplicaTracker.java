@@ -50,7 +50,10 @@ record UnreachedReplicaTracker(
             }
         }
         for (ListedReplica listed : unexplained) {
-            if (!arePrograms && rows.size() < MAX_ROWS && rows.stream().noneMatch(row -> row.matches(listed))) {
+            if (report.areAllReadersPrograms()) {
+                rows.removeIf(row -> row.matches(listed));
+                rows.add(Row.ofProgram(listed));
+            } else if (!arePrograms && rows.size() < MAX_ROWS && rows.stream().noneMatch(row -> row.matches(listed))) {
                 // A MySQL replica always registers with its server_uuid, so a row without one may still be a program.
                 long confirmAtMillis = listed.uuid().isEmpty() ? round.now().epochMillis() + MAX_VISIT.toMillis() : 0;
                 rows.add(new Row(listed.serverId(), listed.uuid(), confirmAtMillis));

@@ -32,6 +32,11 @@ record UnreachedReplicas(int leastCount, List<Row> rows) {
             this(serverId, uuid, confirmAtMillis, "");
         }
 
+        /** Returns the row of a program, which never counts as a replica, however long an idle source lists it. */
+        static Row ofProgram(MySqlReport.ListedReplica listed) {
+            return new Row(listed.serverId(), listed.uuid(), Long.MAX_VALUE);
+        }
+
         InstanceKey name() {
             return new InstanceKey(ReplicationFindings.SERVER_ID_PREFIX + serverId, InstanceKey.NO_PORT);
         }

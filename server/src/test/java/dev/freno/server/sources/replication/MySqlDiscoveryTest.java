@@ -228,4 +228,25 @@ class MySqlDiscoveryTest {
         replica.replicateFrom(primary);
         assertThat(findHosts()).contains(replica.key());
     }
+
+    /** gh-ost waited for its own row, and after the run the row held jobs until forget-host. */
+    @Test
+    void ghostHoldsNoJobsDuringOrAfterItsRun() {
+        primary.server.replicas =
+                List.of(List.of("99999", "random", "127.0.0.1", "" + spare.key().port()));
+        startDiscovery(primary);
+        assertThat(findProblems()).isEmpty();
+        primary.server.replicas = List.of();
+        assertThat(findProblems()).isEmpty();
+    }
+
+    @Test
+    void replicaWithTheIdOfGhostIsWatched() {
+        spare.server = new Server(99999, "u3", "db3");
+        spare.replicateFrom(primary);
+        primary.server.replicas =
+                List.of(List.of("99999", "u3", "127.0.0.1", "" + spare.key().port()));
+        startDiscovery(primary);
+        assertThat(findHosts()).contains(spare.key());
+    }
 }

@@ -2,6 +2,7 @@ package dev.freno.bench.simulation;
 
 import dev.freno.bench.simulation.SimulationRun.RunOutcome;
 import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.HttpFetcher;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -9,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of the simulation in which freno's own host discovery keeps track of {@link SimulatedPods}. Pods restart in a
- * few episodes, and at the end the seed moves to the other cluster. No operator acts.
+ * few episodes, an operator then does one piece of maintenance, and at the end the seed moves to the other cluster.
  *
  * <ul>
  *   <li>HTTP 200 is wrong while a replica of the application's cluster is further behind than the threshold, except in
- *       the first {@link #SEED_MOVE_NANOS} after the seed has moved.
+ *       the first {@link #SEED_MOVE_NANOS} after the seed has moved. A skipped or retired replica does not count.
  *   <li>A refusal is wrong if all pods have been back for {@link #RECOVERY_NANOS}.
  * </ul>
  */
@@ -36,6 +37,9 @@ final class ContainerRun {
     /** The cluster whose replicas must hold jobs; null while freno cannot have noticed that the seed has moved. */
     private @Nullable SimulatedCluster watched;
 
+    /** The replica that the operator has skipped or retired; otherwise null. */
+    private @Nullable SimulatedServer leftOut;
+
     private boolean expectsAllowed;
     private int episodesLeft;
     private int refusals;
@@ -47,7 +51,7 @@ final class ContainerRun {
         blue = pods.blue;
         node = new SimulatedFrenoNode(
                 blue, pods, SimulatedFrenoNode.StoreSettings.random(blue), random.split(), fetcher);
-        episodesLeft = 1 + blue.randomInt(2);
+        episodesLeft = 2 + blue.randomInt(2);
         scheduler.scheduleAfter(RECOVERY_NANOS, this::expectHealthyStore);
         verifyChecksPeriodically();
     }
@@ -66,6 +70,7 @@ final class ContainerRun {
     /** Expects 200 for a second, and then stalls a replica to show that freno watches it. */
     private void expectHealthyStore() {
         watched = blue;
+        leftOut = null;
         expectsAllowed = true;
         scheduler.scheduleAfter(SECOND, () -> {
             expectsAllowed = false;
@@ -85,6 +90,83 @@ final class ContainerRun {
     }
 
     private void startEpisode() {
+        if (episodesLeft > 0) {
+            restartPods();
+            return;
+        }
+        blue.pickRandom(List.<Runnable>of(
+                        this::rebuildSkippedReplica, this::reuseRetiredAddress, this::restoreCluster, this::runGhost))
+                .run();
+        scheduler.scheduleAfter(EPISODE_NANOS + RECOVERY_NANOS, this::expectHealthyStore);
+    }
+
+    /** The skip ends before the replica has its data again, so the replica must then hold jobs. */
+    private void rebuildSkippedReplica() {
+        SimulatedServer replica = pickReplicaOf(blue);
+        blue.logEvent(replica + " is skipped");
+        node.skipHost(replica.address);
+        eraseUntilEpisodeEnds(replica);
+        scheduler.scheduleAfter(EPISODE_NANOS - 2 * SECOND, () -> {
+            blue.logEvent("the skip of " + replica + " ends");
+            node.recoverHost(replica.address);
+            leftOut = null;
+        });
+    }
+
+    private void reuseRetiredAddress() {
+        SimulatedServer replica = pickReplicaOf(blue);
+        blue.logEvent(replica + " is retired");
+        node.forgetHost(replica.address);
+        eraseUntilEpisodeEnds(replica);
+    }
+
+    private void eraseUntilEpisodeEnds(SimulatedServer replica) {
+        blue.logEvent("an empty server answers at " + replica.address);
+        InstanceKey source = replica.sourceAddress;
+        leftOut = replica;
+        replica.eraseData();
+        blue.setReplicationSource(replica, null);
+        expectAllowedDuringEpisode();
+        scheduler.scheduleAfter(EPISODE_NANOS, () -> {
+            restoreFromPrimary(replica);
+            replica.sourceAddress = source;
+        });
+    }
+
+    /** The primary loses its history while no replica answers. */
+    private void restoreCluster() {
+        blue.logEvent("the replicas are cut off, and " + blue.primary + " is restored without its GTIDs");
+        for (SimulatedServer replica : blue.servers.subList(1, blue.servers.size())) {
+            replica.disconnectFromSource();
+            replica.isReplicationStopped = true;
+            replica.isCutOff = true;
+            replica.verifiedPrefix = 0;
+            scheduler.scheduleAfter(EPISODE_NANOS / 2, () -> restoreFromPrimary(replica));
+        }
+        blue.primary.eraseData();
+        blue.dialect.resetSequenceNumbers();
+    }
+
+    private void restoreFromPrimary(SimulatedServer replica) {
+        blue.logEvent(replica + " is restored from " + blue.primary + ", and replicates");
+        replica.restoreFromBackupOf(blue.primary);
+        replica.isReplicationStopped = false;
+        replica.isCutOff = false;
+    }
+
+    private void runGhost() {
+        blue.logEvent("gh-ost reads the binary log of " + blue.primary);
+        blue.primary.isReadByGhost = true;
+        expectAllowedDuringEpisode();
+        scheduler.scheduleAfter(EPISODE_NANOS, () -> blue.primary.isReadByGhost = false);
+    }
+
+    private void expectAllowedDuringEpisode() {
+        scheduler.scheduleAfter(RECOVERY_NANOS, () -> expectsAllowed = true);
+        scheduler.scheduleAfter(RECOVERY_NANOS + SECOND, () -> expectsAllowed = false);
+    }
+
+    private void restartPods() {
         (blue.randomInt(2) == 0 ? List.of(pickReplicaOf(blue)) : blue.servers).forEach(this::restartPod);
         if (blue.randomInt(2) == 0) {
             restartPod(pods.green.pickRandom(pods.green.servers));
@@ -119,6 +201,9 @@ final class ContainerRun {
 
     private void moveSeed() {
         watched = null;
+        if (blue.randomInt(2) == 0) {
+            pods.giveGreenTheHostNamesOfBlue();
+        }
         pods.moveSeedToGreen();
         stallReplicaOf(pods.green, SEED_MOVE_NANOS + STALL_NANOS);
         scheduler.scheduleAfter(SEED_MOVE_NANOS, () -> watched = pods.green);
@@ -136,6 +221,7 @@ final class ContainerRun {
 
     private void verify(CheckVerdict verdict, SimulatedCluster cluster) {
         SimulatedServer behind = cluster.servers.stream()
+                .filter(server -> server != leftOut)
                 .filter(server -> cluster.trueLagNanos(server) > node.currentThreshold() * SECOND)
                 .findFirst()
                 .orElse(null);
@@ -144,7 +230,7 @@ final class ContainerRun {
         } else if (behind != null) {
             refusals++;
         } else if (expectsAllowed && !verdict.isAllowed()) {
-            reportWrongAnswer("a job is refused, although all pods are back");
+            reportWrongAnswer("a job is refused, although all pods that count are healthy");
         }
     }
 

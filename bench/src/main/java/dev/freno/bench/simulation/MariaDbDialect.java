@@ -37,6 +37,11 @@ final class MariaDbDialect implements SimulatedDialect {
         return ++highestNumber;
     }
 
+    @Override
+    public void resetSequenceNumbers() {
+        highestNumber = 0;
+    }
+
     /**
      * A MariaDB replica can connect only if the source has the replica's last transaction of each domain in its binary
      * log.

@@ -46,6 +46,9 @@ interface SimulatedDialect {
         return server.ranges.highestSequenceNumber(gtidPrefix(server, domain)) + 1;
     }
 
+    /** Lets the sequence numbers start anew, after the primary has lost its binary logs. */
+    default void resetSequenceNumbers() {}
+
     /**
      * Returns whether a source can serve a replica from the replica's position. If not, the replica must be rebuilt
      * from a backup.
@@ -58,13 +61,13 @@ interface SimulatedDialect {
     /** Returns what a simulated server answers to a probe of its replication status. */
     default ServerStatus replicationStatus(SimulatedServer server) {
         if (server.sourceAddress == null) {
-            return new ServerStatus(serverId(server), List.of(), null, false, null).withHostName(server.name);
+            return new ServerStatus(serverId(server), List.of(), null, false, null).withHostName(server.hostName);
         }
         SimulatedServer last = server.lastSource;
         SourceChannel source = new SourceChannel(
                 server.sourceAddress, last == null ? "" : serverId(last), last != null, server.source != null);
         return new ServerStatus(serverId(server), List.of(source), replicaPosition(server), false, null)
-                .withHostName(server.name);
+                .withHostName(server.hostName);
     }
 
     /** Returns what a simulated primary answers to a probe of its position and its {@code read_only} setting. */

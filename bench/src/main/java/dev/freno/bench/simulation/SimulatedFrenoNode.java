@@ -8,6 +8,7 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
+import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
@@ -229,6 +230,11 @@ final class SimulatedFrenoNode implements AutoCloseable {
     void skipHost(InstanceKey host) {
         skipped.add(host);
         applyRuleCommand(new RuleCommand.SkipHost(host.toString(), Expiry.NEVER, ruleOrigin()));
+    }
+
+    void forgetHost(InstanceKey host) {
+        applyRuleCommand(
+                new RuleCommand.SkipHost(SkippedHost.toForgetCommand(host.toString()), Expiry.NEVER, ruleOrigin()));
     }
 
     void recoverHost(InstanceKey host) {

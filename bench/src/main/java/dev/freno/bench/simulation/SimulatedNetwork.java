@@ -127,7 +127,7 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
             return Objects.requireNonNull(runProbe(() -> {
                 if (isShuttingDown()) {
                     return ServerStatus.ofError(world.dialect.serverId(server), ProbeFailureKind.QUERY, SHUTDOWN)
-                            .withHostName(server.name);
+                            .withHostName(server.hostName);
                 }
                 reportedSource = server.sourceAddress;
                 return world.dialect.replicationStatus(server);

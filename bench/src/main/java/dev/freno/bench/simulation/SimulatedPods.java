@@ -87,6 +87,15 @@ final class SimulatedPods implements SimulatedInventory {
         blue.logEvent("the pod " + server + " starts at " + server.address + " with server_id " + server.serverId);
     }
 
+    /** Restarts the other cluster with the host names of the application's cluster, as if both had one manifest. */
+    void giveGreenTheHostNamesOfBlue() {
+        blue.logEvent("the other cluster is made from the same manifest");
+        for (int index = 0; index < Math.min(blue.servers.size(), green.servers.size()); index++) {
+            green.servers.get(index).hostName = blue.servers.get(index).hostName;
+            green.servers.get(index).restartCount++;
+        }
+    }
+
     /** Points the seed at the other cluster. Open connections stay with the servers that they have reached. */
     void moveSeedToGreen() {
         blue.logEvent("the seed moves to " + green.primary + " of the other cluster, and connections stay");

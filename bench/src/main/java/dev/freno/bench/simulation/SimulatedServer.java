@@ -31,6 +31,13 @@ final class SimulatedServer {
     static final int PORT = 3306;
 
     final String name;
+
+    /** The server's own {@code @@hostname}, which pods from one manifest share across clusters. */
+    String hostName;
+
+    /** Whether gh-ost reads this server's binary log, and so is listed like a replica. */
+    boolean isReadByGhost;
+
     InstanceKey address;
     /** The IP address to which the host name of {@link #address} resolves. */
     InetAddress machine;
@@ -126,6 +133,7 @@ final class SimulatedServer {
 
     SimulatedServer(int number) {
         name = "db" + number;
+        hostName = name;
         uuid = name + "-0";
         serverId = Integer.toString(number);
         moveToAddress(name, number);
@@ -194,6 +202,11 @@ final class SimulatedServer {
         timeline = original.timeline;
         verifiedPrefix = 0;
         restartWithNewUuid();
+    }
+
+    /** Restarts the server with an empty data directory. */
+    void eraseData() {
+        restoreFromBackupOf(new SimulatedServer(0));
     }
 
     void restartWithNewUuid() {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * stays connected to the same server even if the address moves to another one.
  */
 final class SimulatedSqlSession implements InvocationHandler {
+    private static final Map<String, String> GHOST_ROW =
+            Map.of("Server_Id", "99999", "Replica_UUID", "uuid-gh-ost", "Host", "migrations", "Port", "3306");
     private static final Pattern SIMULATED_UUID = Pattern.compile("uuid-db\\d+-\\d+");
 
     private final SimulatedCluster network;
@@ -109,7 +112,9 @@ final class SimulatedSqlSession implements InvocationHandler {
                 "id",
                 server.serverId,
                 "hostname",
-                server.name,
+                server.hostName,
+                "generated_uuid",
+                "00000000-0000-1000-" + starts + "-" + server.name,
                 "port",
                 Integer.toString(SimulatedServer.PORT),
                 "datadir",
@@ -143,14 +148,15 @@ final class SimulatedSqlSession implements InvocationHandler {
     }
 
     private List<Map<String, String>> describeReplicas() {
-        return network.addresses.values().stream()
+        Stream<Map<String, String>> replicas = network.addresses.values().stream()
                 .distinct()
                 .filter(replica -> replica.source == server && replica.sourceStarts == starts && replica.isRunning())
                 .map(replica -> Map.of(
                         "Server_Id", replica.serverId,
                         "Replica_UUID", uuidOf(replica),
                         "Host", replica.address.host(),
-                        "Port", Integer.toString(replica.address.port())))
+                        "Port", Integer.toString(replica.address.port())));
+        return Stream.concat(replicas, server.isReadByGhost ? Stream.of(GHOST_ROW) : Stream.empty())
                 .toList();
     }
 

@@ -101,22 +101,8 @@ public final class ChunkStrategy {
                         && key.estimatedRows(connection) < MatchingKeys.MAX_ROWS / 2);
     }
 
-    /**
-     * MySQL hides triggers from most accounts, but its query plans give them away: an {@code UPDATE} collects its rows in
-     * a temporary table if a {@code BEFORE} trigger uses {@code NEW} with a column of the primary key.
-     */
     private boolean hiddenTriggerMaySetKey(ChangeWithWhereClause matching) throws SQLException {
-        if (dialect instanceof PostgreSqlDialect
-                || matching.deletesRows()
-                || connection.getMetaData().getDatabaseProductVersion().contains("MariaDB")) {
-            return false;
-        }
-        String explain = "EXPLAIN FORMAT=TRADITIONAL UPDATE " + key.table() + " SET `"
-                + matching.assignedColumns().iterator().next() + "` = NULL";
-        return (key.columns().size() > 1
-                        && key.columns().stream().anyMatch(column -> column.sqlType() == Types.TIMESTAMP))
-                || Sql.queryRows(connection, explain).stream()
-                        .anyMatch(step -> step.getOrDefault("extra", "").contains("Using temporary"));
+        return HiddenKeyTrigger.find(connection, dialect, key, matching.assignedColumns()) != HiddenKeyTrigger.NONE;
     }
 
     /**

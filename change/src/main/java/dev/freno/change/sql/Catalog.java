@@ -126,6 +126,11 @@ public interface Catalog {
     /** Returns the triggers and PostgreSQL rules that fire on an {@code INSERT}, {@code UPDATE} or {@code DELETE} on a table. */
     List<Routine> triggers(String table, TriggerEvent event) throws SQLException;
 
+    /** Returns whether a table can have triggers that {@link #triggers} leaves out, because the account lacks a right. */
+    default boolean mayHideTriggers(String table) throws SQLException {
+        return false;
+    }
+
     /**
      * Returns each built-in or stored routine that a name before a parenthesis can call. A name is left out only if it
      * is certainly no routine, such as the keyword {@code IN}.

@@ -58,6 +58,15 @@ final class MySqlCatalog implements Catalog {
     private static final Pattern CASCADE_FROM =
             Pattern.compile("\\) REFERENCES (.+?) \\(.* ON (DELETE|UPDATE) (CASCADE|SET )");
 
+    /** A global right proves nothing with MySQL's {@code partial_revokes}. MariaDB skips that versioned comment. */
+    private static final String TRIGGER_RIGHT = """
+            SELECT 1 FROM information_schema.user_privileges
+              WHERE grantee = ? AND privilege_type = 'TRIGGER' /*!80016 AND NOT @@partial_revokes */
+            UNION ALL SELECT 1 FROM information_schema.schema_privileges
+              WHERE grantee = ? AND privilege_type = 'TRIGGER' AND table_schema = ?
+            UNION ALL SELECT 1 FROM information_schema.table_privileges
+              WHERE grantee = ? AND privilege_type = 'TRIGGER' AND table_schema = ? AND table_name = ?""";
+
     private static final int NO_SUCH_TABLE = 1146;
 
     private final Connection connection;
@@ -286,6 +295,23 @@ final class MySqlCatalog implements Catalog {
                                 ? Routine.Kind.BEFORE_ROW_TRIGGER
                                 : Routine.Kind.OTHER_TRIGGER))
                 .toList();
+    }
+
+    /**
+     * Without the right {@code TRIGGER}, MySQL and MariaDB 11.4.5 list no trigger, whereas other releases of MariaDB
+     * list all of them without their bodies. So one listed trigger proves that none is hidden. A right that comes from
+     * a role, or from a pattern of database names, is recognized only in that way.
+     */
+    @Override
+    public boolean mayHideTriggers(String table) throws SQLException {
+        String schema = schemaOf(table);
+        String name = MySqlDialect.unqualifiedName(table);
+        String account = new MySqlDialect().currentAccount(connection);
+        String listed =
+                "SELECT 1 FROM information_schema.triggers WHERE event_object_schema = ? AND event_object_table = ?";
+        return queries.rows(TRIGGER_RIGHT, account, account, schema, account, schema, name)
+                        .isEmpty()
+                && queries.rows(listed, schema, name).isEmpty();
     }
 
     /**

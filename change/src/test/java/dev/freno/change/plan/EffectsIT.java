@@ -134,26 +134,49 @@ class EffectsIT extends EffectsContract {
                 .hasSize(1);
     }
 
-    /** MariaDB shows such a trigger without its source, and MySQL does not show it at all. */
+    /** Regression: MariaDB 11.4.5 hides the trigger as MySQL does, and rows were updated twice. */
     @ParameterizedTest
     @ValueSource(strings = {"DATETIME", "BIGINT"})
     void rowWhoseKeyAHiddenTriggerChangesIsUpdatedOnce(String type) throws SQLException {
+        createPricesAndAccount(type);
+        createTriggerOnPrices("changed", "NOW()");
+
+        run(new ChangeTask.Update("prices", "cents = cents * 100", "true"), false, this::connectWithoutTriggerRight);
+
+        assertThat(countRows("prices WHERE cents = 500")).isEqualTo(100);
+    }
+
+    private void createPricesAndAccount(String type) throws SQLException {
         execute(
                 "CREATE TABLE prices (id INT, changed " + type + ", cents INT, PRIMARY KEY (id, changed))",
                 "INSERT INTO prices SELECT id, 20200101, 5 FROM orders",
                 "CREATE USER IF NOT EXISTS pricing IDENTIFIED BY 'secret'",
                 "GRANT SELECT, UPDATE ON shop.* TO pricing");
-        createTriggerOnPrices("changed", "NOW()");
+    }
 
-        run(new ChangeTask.Update("prices", "cents = cents * 100", "true"), false, () -> {
-            Connection opened = standalone
-                    .server()
-                    .connect(new DatabaseAccount("pricing", "secret"), "&allowPublicKeyRetrieval=true");
-            opened.setCatalog("shop");
-            return opened;
-        });
+    private Connection connectWithoutTriggerRight() throws SQLException {
+        Connection opened =
+                standalone.server().connect(new DatabaseAccount("pricing", "secret"), "&allowPublicKeyRetrieval=true");
+        opened.setCatalog("shop");
+        return opened;
+    }
 
-        assertThat(countRows("prices WHERE cents = 500")).isEqualTo(100);
+    @Test
+    void rightsOfTheAccountDecideWhetherTriggersCanBeHidden() throws SQLException {
+        createPricesAndAccount("DATETIME");
+        assertThat(mayHideTriggersOfPrices()).isTrue();
+        for (String scope : List.of("*.*", "shop.*", "shop.prices", "shop.orders")) {
+            execute("GRANT TRIGGER ON " + scope + " TO pricing");
+            boolean mayHide = mayHideTriggersOfPrices();
+            execute("REVOKE TRIGGER ON " + scope + " FROM pricing");
+            assertThat(mayHide).as(scope).isEqualTo(scope.equals("shop.orders"));
+        }
+    }
+
+    private boolean mayHideTriggersOfPrices() throws SQLException {
+        try (Connection pricing = connectWithoutTriggerRight()) {
+            return Catalog.of(pricing, Dialect.of(pricing)).mayHideTriggers("`prices`");
+        }
     }
 
     @Test

@@ -208,8 +208,10 @@ public final class ChunkStrategy {
      * @param refusalIfStillMatching the error to report if updated rows still match; see {@link LockingChunkWriter}
      */
     public ChunkWriter writer(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
-        return transactions.runReadOnly(
-                TransactionPurpose.CHANGE, open -> chooseWriter(chunkPlan(), hasKeyList, refusalIfStillMatching));
+        return transactions.runReadOnly(TransactionPurpose.CHANGE, open -> {
+            ChunkWriter writer = chooseWriter(chunkPlan(), hasKeyList, refusalIfStillMatching);
+            return hasKeyList ? writer : KeyConfirmingWriter.wrapIfNeeded(connection, dialect, plan, writer);
+        });
     }
 
     private ChunkWriter chooseWriter(ChangePlan plan, boolean hasKeyList, String refusalIfStillMatching)

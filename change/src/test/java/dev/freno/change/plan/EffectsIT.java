@@ -1,6 +1,7 @@
 package dev.freno.change.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.change.sql.Catalog;
@@ -146,11 +147,43 @@ class EffectsIT extends EffectsContract {
         assertThat(countRows("prices WHERE cents = 500")).isEqualTo(100);
     }
 
+    /** Regression: an update with a join can have no key list, and changed rows twice. */
+    @Test
+    void joinChangesNoRowIfAHiddenTriggerChangesTheKey() throws SQLException {
+        createPricesAndAccount("BIGINT");
+        createTriggerOnPrices("changed", "NOW()");
+
+        assertThatRuntimeException().isThrownBy(this::multiplyPricesByJoin).withMessageContaining("TRIGGER");
+
+        assertThat(countRows("prices WHERE cents = 5")).isEqualTo(100);
+    }
+
+    @Test
+    void joinRunsIfAHiddenTriggerOnlyReadsTheKey() throws SQLException {
+        createPricesAndAccount("DATETIME");
+        execute("ALTER TABLE prices ADD origin INT");
+        createTriggerOnPrices("origin", "NEW.id");
+        if (!mayHideTriggersOfPrices()) {
+            // This server lists the trigger without its body, for which freno refuses a join.
+            execute("GRANT TRIGGER ON prices TO pricing");
+        }
+
+        multiplyPricesByJoin();
+
+        assertThat(countRows("prices WHERE cents = 5 * id")).isEqualTo(100);
+    }
+
+    private void multiplyPricesByJoin() throws SQLException {
+        String update = "UPDATE prices p JOIN orders o ON o.id = p.id SET p.cents = p.cents * o.id WHERE p.{chunk}";
+        run(new ChangeTask.Statements(null, List.of(update)), false, this::connectWithoutTriggerRight);
+    }
+
     private void createPricesAndAccount(String type) throws SQLException {
         execute(
                 "CREATE TABLE prices (id INT, changed " + type + ", cents INT, PRIMARY KEY (id, changed))",
                 "INSERT INTO prices SELECT id, 20200101, 5 FROM orders",
-                "CREATE USER IF NOT EXISTS pricing IDENTIFIED BY 'secret'",
+                "DROP USER IF EXISTS pricing",
+                "CREATE USER pricing IDENTIFIED BY 'secret'",
                 "GRANT SELECT, UPDATE ON shop.* TO pricing");
     }
 

@@ -135,6 +135,31 @@ class BusyDatabaseIT extends BusyDatabaseContract {
     /** Regression: a tenant lost half of its orders, and then stopped matching. */
     @Test
     void childrenFirstIsRefusedIfTheAccountMayNotReadWhatAChildsTriggerChanges() throws SQLException {
+        createTenantWithCountedOrders();
+        executeSql("GRANT TRIGGER ON orders TO busy_job"); // The procedure stays hidden.
+        ChangeTask purge = new ChangeTask.Delete("tenants", "placed > 500", null);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(purge, connectionsForAccount(JOB), true)))
+                .withMessageContaining("freno cannot see what the trigger gone changes");
+
+        assertThat(countRows("orders")).isEqualTo(1_000);
+    }
+
+    /** Regression: if the server did not list the trigger, a tenant lost half of its orders before the job stopped. */
+    @Test
+    void childrenFirstDeletesNothingIfAHiddenTriggerChangesWhatTheConditionReads() throws SQLException {
+        createTenantWithCountedOrders();
+        ChangeTask purge = new ChangeTask.Delete("tenants", "placed > 500", null);
+
+        assertThatRuntimeException()
+                .isThrownBy(() -> runToEnd(createJob(purge, connectionsForAccount(JOB), true)))
+                .withMessageContaining("A parent could stop matching");
+
+        assertThat(countRows("orders")).isEqualTo(1_000);
+    }
+
+    private void createTenantWithCountedOrders() throws SQLException {
         executeSql(
                 "CREATE TABLE tenants (id INT PRIMARY KEY, placed INT)",
                 "CREATE TABLE orders (id INT PRIMARY KEY, tenant INT, FOREIGN KEY (tenant) REFERENCES tenants (id))",
@@ -143,16 +168,6 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "INSERT INTO tenants VALUES (1, 1000)",
                 "INSERT INTO orders SELECT n, 1 FROM numbers",
                 "GRANT SELECT, DELETE ON busy.* TO busy_job");
-        if (!server().queryText("SELECT VERSION()").contains("MariaDB")) {
-            executeSql("GRANT TRIGGER ON orders TO busy_job"); // Otherwise MySQL does not list the trigger.
-        }
-        ChangeTask purge = new ChangeTask.Delete("tenants", "placed > 500", null);
-
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> runToEnd(createJob(purge, connectionsForAccount(JOB), true)))
-                .withMessageContaining("freno cannot see what the trigger gone changes");
-
-        assertThat(countRows("orders")).isEqualTo(1_000);
     }
 
     /** Regression: the types of invisible columns were not compared, so a move rounded their values. */

@@ -63,7 +63,13 @@ public final class LockingChunkWriter implements ChunkWriter {
         this.refusalIfStillMatching = refusalIfStillMatching;
         this.families = plan.kind() instanceof JobKind.ChildrenFirstDelete family
                 ? new ChildrenFirstDeleter(
-                        dialect, family.childTables(), plan.key(), matching.from(), matching.alias(), matching.where())
+                        dialect,
+                        family.childTables(),
+                        plan.key(),
+                        matching.from(),
+                        matching.alias(),
+                        matching.where(),
+                        family.watchedColumns())
                 : null;
     }
 

@@ -50,6 +50,7 @@ public final class ChildrenFirstDeleter {
     private final String from;
     private final String alias;
     private final String where;
+    private final List<String> watchedColumns;
 
     /**
      * For each table, the number of rows that the last transaction deleted per parent row, including descendants. Used
@@ -66,9 +67,17 @@ public final class ChildrenFirstDeleter {
      * @param from the job's table with its alias, such as {@code orders o}
      * @param alias the prefix of the table's columns, such as {@code o.}; empty if there is none
      * @param where the job's condition
+     * @param watchedColumns the columns of a parent that must not change while only some of its children are deleted
      */
     public ChildrenFirstDeleter(
-            Dialect dialect, ChildTableTree root, TableKey key, String from, String alias, String where) {
+            Dialect dialect,
+            ChildTableTree root,
+            TableKey key,
+            String from,
+            String alias,
+            String where,
+            List<String> watchedColumns) {
+        this.watchedColumns = watchedColumns;
         this.where = where;
         this.dialect = dialect;
         this.root = root;
@@ -165,7 +174,14 @@ public final class ChildrenFirstDeleter {
             // Roll back only if the parent row matches the condition before its children are deleted, and not
             // afterwards. A row from a saved key list may have stopped matching earlier, and is deleted anyway.
             boolean hasMatched = matchesCondition(parent);
+            List<Map<String, String>> watched = readWatchedColumns(parent);
             deleteChunkOfDescendants(root, parent);
+            if (!watched.equals(readWatchedColumns(parent))) {
+                throw new JobStoppedException(
+                        "rolled back, because a trigger changes what the condition reads in " + root.name()
+                                + " when a child row is deleted. A parent could stop matching when its family is half deleted."
+                                + " First mark the parents in a column, and use that in the condition");
+            }
             if (hasMatched && !matchesCondition(parent)) {
                 throw countConflictForRetry("the row " + parent.key() + " of " + root.name()
                         + " stopped matching the condition while its children were deleted");
@@ -194,6 +210,17 @@ public final class ChildrenFirstDeleter {
                 throw countConflictForRetry("the rows of " + root.name() + " were not found again");
             }
             return parents;
+        }
+
+        private List<Map<String, String>> readWatchedColumns(ParentRow parent) throws SQLException {
+            if (watchedColumns.isEmpty()) {
+                return List.of();
+            }
+            Condition row = key.chunkCondition(keysOfParentRows(List.of(parent)));
+            String select =
+                    "SELECT " + String.join(", ", watchedColumns) + " FROM " + key.table() + " WHERE " + row.sql();
+            return Sql.queryRows(
+                    connection, select + root.lockClause(), row.values().toArray());
         }
 
         private boolean matchesCondition(ParentRow parent) throws SQLException {

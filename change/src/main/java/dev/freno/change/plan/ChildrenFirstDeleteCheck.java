@@ -70,6 +70,27 @@ final class ChildrenFirstDeleteCheck {
         }
     }
 
+    /** Returns the quoted columns that the condition reads from the parent, if a child table can have hidden triggers. */
+    List<String> findColumnsToWatch(ChildTableTree root) throws SQLException {
+        for (ChildTableTree child : root.tables().subList(1, root.tables().size())) {
+            if (!allowsTriggers && catalog.mayHideTriggers(child.table())) {
+                return catalog.columns(effects.table()).stream()
+                        .map(Catalog.ColumnDefinition::name)
+                        .filter(this::isReadByCondition)
+                        .map(column -> "`" + column.replace("`", "``") + "`")
+                        .toList();
+            }
+        }
+        return List.of();
+    }
+
+    private boolean isReadByCondition(String column) {
+        return effects.terms().stream().anyMatch(term -> {
+            Set<String> read = term.ownRow().columns();
+            return read == null || read.contains(Names.normalize(column));
+        });
+    }
+
     private void checkTriggers(ChildTableTree root) throws SQLException {
         for (ChildTableTree child : root.tables().subList(1, root.tables().size())) {
             refuseIfDeleteHasUnknownEffects(catalog.resolveExisting(child.table()));

@@ -120,6 +120,12 @@ final class JobChecks {
         return family;
     }
 
+    /** Returns the columns of a parent for which only the chunks can tell whether deleting a child changes them. */
+    static List<String> findColumnsToWatch(Job job, JobEffects effects, ChildTableTree family) throws SQLException {
+        return new ChildrenFirstDeleteCheck(job.planning(), effects, job.lastStatement().scopes.sql.syntax)
+                .findColumnsToWatch(family);
+    }
+
     private static List<ForeignKey> checkMove(Job job, ArchiveMoveCheck check) throws SQLException {
         SingleTableChange delete = job.requireChange();
         return check.check(

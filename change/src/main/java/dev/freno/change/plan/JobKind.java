@@ -19,8 +19,13 @@ public sealed interface JobKind {
 
     record Delete(ChangeWithWhereClause rows) implements WithCondition {}
 
-    /** A delete with {@code --children-first}. */
-    record ChildrenFirstDelete(ChangeWithWhereClause rows, ChildTableTree childTables) implements WithCondition {}
+    /**
+     * A delete with {@code --children-first}.
+     *
+     * @param watchedColumns the quoted columns of a parent that no hidden trigger may change while its children are deleted
+     */
+    record ChildrenFirstDelete(ChangeWithWhereClause rows, ChildTableTree childTables, List<String> watchedColumns)
+            implements WithCondition {}
 
     record Update(ChangeWithWhereClause rows) implements WithCondition {}
 

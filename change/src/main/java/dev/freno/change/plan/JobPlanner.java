@@ -190,7 +190,7 @@ final class JobPlanner {
         if (plan.kind() instanceof JobKind.Move move) {
             kind = new JobKind.Move(rows, move.foreignKeys());
         } else if (plan.kind() instanceof JobKind.ChildrenFirstDelete family) {
-            kind = new JobKind.ChildrenFirstDelete(rows, family.childTables());
+            kind = new JobKind.ChildrenFirstDelete(rows, family.childTables(), family.watchedColumns());
         } else {
             kind = rows.deletesRows() ? new JobKind.Delete(rows) : new JobKind.Update(rows);
         }
@@ -224,6 +224,7 @@ final class JobPlanner {
         JobEffects effects = new EffectsAnalyzer(planning.catalog(), planning.table(), job.statements(), true)
                 .analyseJobWithCondition();
         ChildTableTree family = JobChecks.checkChildrenFirst(job, effects);
+        List<String> watched = JobChecks.findColumnsToWatch(job, effects, family);
         return buildPlan(effects, assumed -> {
             ChangeWithWhereClause analysed = new ChangeWithWhereClause(
                     rows.from(),
@@ -234,7 +235,7 @@ final class JobPlanner {
                     Set.of(),
                     new ConditionAnalyzer(planning, assumed).analyse(),
                     true);
-            return new JobKind.ChildrenFirstDelete(analysed, family);
+            return new JobKind.ChildrenFirstDelete(analysed, family, watched);
         });
     }
 

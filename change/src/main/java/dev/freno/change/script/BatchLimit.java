@@ -130,9 +130,7 @@ final class BatchLimit {
 
     /** Whether this statement is a copy, and a later one reads it as in {@code id NOT IN (SELECT id FROM kept)}. */
     private boolean keepsCopiedRows(SqlStatement later) {
-        return sql.tree() instanceof SqlStatement.Insert copy
-                && readsAny(later, List.of(copy.target()))
-                && later.span().source().containsKeyword(Set.of("NOT", "LEFT", "EXCEPT"));
+        return sql.tree() instanceof SqlStatement.Insert copy && ExcludedRows.mayExcludeRowsOf(later, copy.target());
     }
 
     /** Recognises keyset pagination, as in {@code WHERE id > 5000 ORDER BY id}. */

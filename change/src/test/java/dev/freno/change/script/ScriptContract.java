@@ -665,6 +665,33 @@ abstract class ScriptContract {
         assertAdviceWorks(scriptTask(script), cause, meant);
     }
 
+    /** Regression: any NOT or LEFT in the DELETE sent the loop's copy to the database's client, for one batch. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "id IN (SELECT id FROM old_orders WHERE id IS NOT NULL)",
+                "id IN (SELECT id FROM old_orders) AND LEFT(note, 1) NOT IN ('x')",
+                "id IN (SELECT n FROM numbers LEFT JOIN old_orders o ON o.id = n WHERE o.id IS NOT NULL)"
+            })
+    void archivingLoopIsRecognizedDespiteAnUnrelatedNegation(String condition) throws SQLException {
+        String script =
+                "INSERT INTO old_orders SELECT * FROM orders WHERE total < 50%s; DELETE FROM orders WHERE " + condition;
+        assertAdviceWorks(scriptTask(script.formatted(" LIMIT 10")), "body of a loop", script.formatted(""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "NOT (id > 0 AND EXISTS (SELECT 1 FROM old_orders o WHERE o.id = orders.id))",
+                "id <> ALL (SELECT id FROM old_orders)",
+                "id IN (SELECT n FROM numbers EXCEPT SELECT id FROM old_orders)",
+                "id IN (SELECT n FROM numbers LEFT JOIN old_orders o ON o.id = n WHERE o.id IS NULL)"
+            })
+    void copyOfTheRowsToKeepIsNoLoop(String condition) {
+        String copy = "INSERT INTO old_orders SELECT * FROM orders WHERE total < 50 LIMIT 10";
+        assertNoAdvice(copy + "; DELETE FROM orders WHERE " + condition, "does not guess");
+    }
+
     @Test
     void limitInTheWhereOptionIsRefusedWithWorkingAdvice() throws SQLException {
         assertAdviceWorks(

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each component of the statement's tree is either judged here, or works on one row at a time.
  */
 final class UnchunkableClauseCheck {
+    private static final int LONGEST_QUOTATION = 500;
+
     private static final String DIFFERS = " would return something else for a chunk than for the whole table";
     private static final String OMITS =
             " would leave out rows of the chunk. Remove it only if all matching rows are meant. Otherwise, first write the"
@@ -146,7 +148,9 @@ final class UnchunkableClauseCheck {
                         : "only one part of a statement can be split, so this part would change rows outside of the chunk, again in each chunk."
                                 + " All parts see the tables as they were at the start, so a part that reads a table must run before the part that changes it."
                                 + " Make it a statement of its own: "
-                                + text.substring(0, Math.min(text.length(), 100)),
+                                + (text.length() > LONGEST_QUOTATION
+                                        ? text.substring(0, LONGEST_QUOTATION) + " …"
+                                        : text),
                 sql);
     }
 

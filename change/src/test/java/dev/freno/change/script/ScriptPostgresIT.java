@@ -335,6 +335,15 @@ class ScriptPostgresIT extends ScriptContract {
         assertNoAdvice(statement, "Make it a statement of its own: ");
     }
 
+    /** Regression: the quotation ended after 100 characters, without any sign that it was cut off. */
+    @Test
+    void longPartIsQuotedInFullOrEndsWithAnEllipsis() {
+        String statement = "WITH gone AS (DELETE FROM orders WHERE true RETURNING *) ";
+        String part = "INSERT INTO totals VALUES (1, 1" + " + 1".repeat(30) + ")";
+        assertNoAdvice(statement + part, "of its own: " + part + ":");
+        assertNoAdvice(statement + part + ", (2, 2)".repeat(90), " …:");
+    }
+
     @Test
     void vacuumFindsItsTableThroughTheScriptsSearchPath() throws SQLException {
         executeSql("CREATE SCHEMA elsewhere", "CREATE TABLE elsewhere.few AS SELECT 1 AS id");

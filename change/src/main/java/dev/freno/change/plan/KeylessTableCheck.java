@@ -64,15 +64,18 @@ final class KeylessTableCheck {
                 .filter(index -> !index.paginationColumns().isEmpty())
                 .toList();
         ChangePlan.ChangeWithWhereClause matching = plan.matching();
-        if (matching == null) {
-            checkInsertSelect(indexes);
-            return;
-        }
         boolean isPostgres = dialect instanceof PostgreSqlDialect;
-        if (!matching.deletesRows() && (!isPostgres || plan.repeatSafety().doneMark() == null)) {
+        boolean updates = matching == null
+                ? plan.statements().stream().allMatch(statement -> statement.tokenEquals(0, "UPDATE"))
+                : !matching.deletesRows();
+        if (updates && (!isPostgres || plan.repeatSafety().doneMark() == null)) {
             throw refusalException(
                     "freno could not tell which rows it has updated",
                     isPostgres ? ADD_KEY_ADVICE + ". " + MARK_ROWS_ADVICE : ADD_KEY_ADVICE);
+        }
+        if (matching == null) {
+            checkInsertSelect(indexes);
+            return;
         }
         if (!plan.reasonToCollectKeysFirst().isEmpty()) {
             throw refusalException(

@@ -169,6 +169,16 @@ final class ChunkedStatementRewriter {
                     && update.assignments().size() > 1;
             tasks.addAll(prefersJoin ? 0 : tasks.size(), chunkingCandidatesPerTable(query, targets));
         }
+        if (isUpdateWithJoin
+                && query.span().source().isPostgres()
+                && UniqueKeyFinder.findColumns(
+                                connection, dialect, targets.get(0).table())
+                        .isEmpty()) {
+            SqlTemplate withSubqueries = JoinedValuesRewriter.rewrite((SqlStatement.Update) query, this::isValid);
+            if (withSubqueries != null) {
+                tasks.add(ParsedJob.ofChange(userText, withSubqueries));
+            }
+        }
         return tasks;
     }
 

@@ -344,6 +344,34 @@ class ScriptPostgresIT extends ScriptContract {
         assertNoAdvice(statement + part + ", (2, 2)".repeat(90), " …:");
     }
 
+    /** Regression: the join was refused without a way out, although the same job ran with a subquery. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "amount = o.total FROM orders o WHERE o.id = l.order_id AND l.amount IS NULL",
+                "amount = NULLIF(total, 7) FROM orders WHERE id = order_id AND amount IS NULL AND customer < 30",
+                "amount = total FROM orders o JOIN items i ON i.order_id = o.id WHERE o.id = l.order_id AND amount IS NULL",
+                "amount = total, buyer = customer, done = true FROM orders o WHERE o.id = order_id AND NOT done"
+            })
+    void tableWithoutAKeyIsFilledFromAJoin(String rest) throws SQLException {
+        executeSql(
+                "DROP TABLE IF EXISTS unkeyed, expected",
+                "CREATE TABLE unkeyed AS SELECT n % 250 AS order_id, NULLIF(n % 5 / 4, 0) AS amount, 0 AS buyer, false AS done FROM numbers",
+                "CREATE TABLE expected AS TABLE unkeyed",
+                "UPDATE expected l SET " + rest);
+
+        run(scriptTask("UPDATE unkeyed l SET " + rest));
+
+        assertThat(countRows("(TABLE expected EXCEPT ALL TABLE unkeyed) different"))
+                .isZero();
+        assertNoAdvice(
+                "UPDATE unkeyed SET amount = amount + total FROM orders WHERE id = order_id",
+                "if its rows stop matching");
+        assertNoAdvice(
+                "UPDATE unkeyed SET amount = total * random(), done = true FROM orders WHERE id = 1 AND NOT done",
+                "Add a primary key");
+    }
+
     @Test
     void vacuumFindsItsTableThroughTheScriptsSearchPath() throws SQLException {
         executeSql("CREATE SCHEMA elsewhere", "CREATE TABLE elsewhere.few AS SELECT 1 AS id");

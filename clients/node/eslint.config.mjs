@@ -1,8 +1,11 @@
 import js from "@eslint/js";
 
 const globals = ["AbortSignal", "Buffer", "URL", "console", "performance", "process"];
+const ofBrowsers = ["document", "fetch", "history", "location", "setTimeout", "window"];
+const declare = (names) => ({ globals: Object.fromEntries(names.map((name) => [name, "readonly"])) });
 
 export default [
   js.configs.recommended,
-  { languageOptions: { globals: Object.fromEntries(globals.map((name) => [name, "readonly"])) } },
+  { languageOptions: declare(globals) },
+  { files: ["**/src/main/resources/**/*.js"], languageOptions: declare(ofBrowsers) },
 ];

@@ -32,6 +32,7 @@ class ClientIT {
     private static MariaDbCluster lab;
     private static List<RealNode> group;
     private static List<FaultProxy> proxies;
+    private static Freno freno;
     private static Throttler throttler;
 
     @BeforeAll
@@ -40,10 +41,10 @@ class ClientIT {
         group = RealNode.group(lab, directory, 3);
         proxies =
                 group.stream().map(node -> FaultProxy.startForPort(node.port())).toList();
-        throttler = Freno.at(proxies.stream()
-                        .map(proxy -> "http://127.0.0.1:" + proxy.port())
-                        .toArray(String[]::new))
-                .throttler("archiver", "mysql/main1");
+        freno = Freno.at(proxies.stream()
+                .map(proxy -> "http://127.0.0.1:" + proxy.port())
+                .toArray(String[]::new));
+        throttler = freno.throttler("archiver", "mysql/main1");
     }
 
     @BeforeEach
@@ -108,13 +109,13 @@ class ClientIT {
      * briefly refuses, so the test repeats the measurement.
      */
     @Test
-    void twoHundredThreadsSendFewerThanFiftyChecksPerSecond() throws InterruptedException {
+    void twoHundredThreadsSendFewerThanFiftyPlainChecksPerSecond() throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             threads.add(Thread.ofPlatform().start(() -> {
                 try {
                     while (true) {
-                        throttler.awaitPermission();
+                        freno.isWritable("archiver", "mysql/main1");
                         Thread.sleep(5);
                     }
                 } catch (InterruptedException e) {

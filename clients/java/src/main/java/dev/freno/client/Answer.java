@@ -25,6 +25,7 @@ public final class Answer {
     private static final String NO_SUCH_STORE = "NO_SUCH_STORE";
     private static final Set<String> WRONG_NAME = Set.of(NO_SUCH_STORE, "NO_APP");
     private static final String NO_LEADER = "NO_LEADER";
+    private static final String TURN_REUSE_MILLIS = "TurnReuseMillis";
     private static final double MILLIS = 1000;
     private static final double NANOS = 1e9;
 
@@ -75,6 +76,35 @@ public final class Answer {
     /** Returns whether the app may write to the store now. */
     public boolean isWritable() {
         return writable;
+    }
+
+    /** Returns whether this permission is a turn: freno paces the app, and has allowed one worker's next chunk. */
+    public boolean isTurn() {
+        return status == OK && namesWorker() && body.get(TURN_REUSE_MILLIS) instanceof Double;
+    }
+
+    /** Returns whether the store allows writes, but the worker's turn has not come yet. */
+    boolean lacksTurn() {
+        return status == TOO_MANY_REQUESTS && namesWorker() && reason().equals("NO_TURN");
+    }
+
+    /** Returns whether this answer applies only to the worker that the request has named. */
+    boolean concernsOneWorker() {
+        return isTurn() || lacksTurn();
+    }
+
+    /** Returns whether a request for a turn got a plain permission, for example from an old node. */
+    boolean isPermissionInsteadOfTurn() {
+        return status == OK && namesWorker() && !isTurn();
+    }
+
+    private boolean namesWorker() {
+        return !checkRequest.worker().isEmpty();
+    }
+
+    /** Returns how long the worker may write further chunks in this turn, measured from the answer's arrival. */
+    long turnReuseNanos() {
+        return (long) (jsonNumberField(body, TURN_REUSE_MILLIS, 0) / MILLIS * NANOS);
     }
 
     CheckRequest checkRequest() {

@@ -14,8 +14,25 @@ import java.time.Duration;
  * @param app the name of the app
  * @param store the store's type and name, such as {@code mysql/main1}, even if the caller gave only the name
  * @param pathAndQuery the URL path and query, relative to the server's address
+ * @param worker the id of the worker that asks for a turn, or empty for a plain check
  */
-record CheckRequest(String app, String store, String pathAndQuery) {
+record CheckRequest(String app, String store, String pathAndQuery, String worker) {
+    CheckRequest(String app, String store, String pathAndQuery) {
+        this(app, store, pathAndQuery, "");
+    }
+
+    CheckRequest forWorker(String id) {
+        return new CheckRequest(app, store, pathAndQuery, id);
+    }
+
+    CheckRequest asPlainCheck() {
+        return forWorker("");
+    }
+
+    /** Returns the request that ends a worker's turn early. */
+    CheckRequest toEndTurnOf(String id) {
+        return new CheckRequest(app, store, "/check/" + pathSegments(app, store) + "?worker=" + id + "&done");
+    }
 
     /** Creates a {@code /check} request, which tests whether the app may write to the store. */
     static CheckRequest forWrite(String app, String store, boolean lowPriority) {
@@ -70,7 +87,11 @@ record CheckRequest(String app, String store, String pathAndQuery) {
     }
 
     String pathAndQueryWithWait(Duration wait) {
-        return pathAndQuery
-                + (wait.isZero() ? "" : (pathAndQuery.indexOf('?') < 0 ? "?" : "&") + "wait=" + wait.toMillis() + "ms");
+        String target = worker.isEmpty() ? pathAndQuery : addParameter(pathAndQuery, "worker=" + worker);
+        return wait.isZero() ? target : addParameter(target, "wait=" + wait.toMillis() + "ms");
+    }
+
+    private static String addParameter(String target, String parameter) {
+        return target + (target.indexOf('?') < 0 ? "?" : "&") + parameter;
     }
 }

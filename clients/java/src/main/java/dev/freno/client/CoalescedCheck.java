@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends one kind of check on behalf of all threads that need it, so that many threads cause few requests. A permission
  * is reused while it is guaranteed to hold, for at most {@link #MAX_REUSE_NANOS}, and for less on a busy store. A
- * refusal is shared only among the threads that were already waiting for that response.
+ * refusal is shared only among the threads that were already waiting for that response. So is a turn, which those
+ * threads must leave to the worker that the request has named.
  *
  * <p>Thread-safe.
  */
@@ -32,7 +33,6 @@ final class CoalescedCheck {
 
     private static final long GAP_NANOS = Duration.ofMillis(100).toNanos();
 
-    private final CheckRequest checkRequest;
     private final CheckTransport transport;
     private final WaitStatistics held = new WaitStatistics(System.nanoTime());
     private @Nullable SentRequest newest;
@@ -59,7 +59,8 @@ final class CoalescedCheck {
 
         boolean isInFlightOrStillValid(long sinceNanos) {
             Answer permission = answerIfWriteAllowed();
-            return !answer.isDone() || (permission != null && isAnswerFreshEnough(sinceNanos, permission));
+            return !answer.isDone()
+                    || (permission != null && !permission.isTurn() && isAnswerFreshEnough(sinceNanos, permission));
         }
 
         /** Returns the earliest time at which the next request may be sent to freno. */
@@ -76,8 +77,7 @@ final class CoalescedCheck {
         }
     }
 
-    CoalescedCheck(CheckRequest checkRequest, CheckTransport transport) {
-        this.checkRequest = checkRequest;
+    CoalescedCheck(CheckTransport transport) {
         this.transport = transport;
     }
 
@@ -88,29 +88,30 @@ final class CoalescedCheck {
     }
 
     /** Returns freno's current answer to this check. Cancelling the future does not affect other threads. */
-    CompletableFuture<Answer> currentAnswer() {
-        return currentAnswer(System.nanoTime());
+    CompletableFuture<Answer> currentAnswer(CheckRequest checkRequest) {
+        return currentAnswer(checkRequest, System.nanoTime());
     }
 
-    private CompletableFuture<Answer> currentAnswer(long sinceNanos) {
-        SentRequest request = reuseOrSendRequest(sinceNanos);
-        return request.answer.thenCompose(answer -> request.isAnswerFreshEnough(sinceNanos, answer)
-                ? CompletableFuture.completedFuture(recordAnswer(answer))
-                : currentAnswer(sinceNanos));
+    private CompletableFuture<Answer> currentAnswer(CheckRequest checkRequest, long sinceNanos) {
+        SentRequest request = reuseOrSendRequest(checkRequest, sinceNanos);
+        return request.answer.thenCompose(
+                answer -> answer.concernsOneWorker() || request.isAnswerFreshEnough(sinceNanos, answer)
+                        ? CompletableFuture.completedFuture(recordAnswer(answer))
+                        : currentAnswer(checkRequest, sinceNanos));
     }
 
-    private synchronized SentRequest reuseOrSendRequest(long sinceNanos) {
+    private synchronized SentRequest reuseOrSendRequest(CheckRequest checkRequest, long sinceNanos) {
         SentRequest request = newest;
         if (request == null || !request.isInFlightOrStillValid(sinceNanos)) {
             long now = System.nanoTime();
-            request = sendRequest(now, request == null ? 0 : request.earliestNextRequestNanos() - now);
+            request = sendRequest(checkRequest, now, request == null ? 0 : request.earliestNextRequestNanos() - now);
             newest = request;
         }
         request.threads++;
         return request;
     }
 
-    private SentRequest sendRequest(long now, long delayNanos) {
+    private SentRequest sendRequest(CheckRequest checkRequest, long now, long delayNanos) {
         if (delayNanos <= 0) {
             return new SentRequest(now, transport.sendCheck(checkRequest, Duration.ZERO));
         }
@@ -128,7 +129,7 @@ final class CoalescedCheck {
         return recordAnswer(answer).isPermanentRefusal() && !wasAccepted;
     }
 
-    private Answer recordAnswer(Answer answer) {
+    Answer recordAnswer(Answer answer) {
         if (!wasAccepted && answer.confirmsValidLoginAndStore()) {
             wasAccepted = true;
         }
@@ -143,10 +144,10 @@ final class CoalescedCheck {
      * The other threads receive an empty result, one after another, and must send a new check. Cancel the future to
      * stop waiting.
      */
-    synchronized CompletableFuture<Optional<Answer>> awaitWritable() {
+    synchronized CompletableFuture<Optional<Answer>> awaitWritable(CheckRequest checkRequest) {
         if (wait == null || wait.hasEnded()) {
             wait = new SharedThrottleWait(checkRequest, transport, held, cause, this::isPermanentRefusal);
         }
-        return wait.joinWait();
+        return wait.joinWait(checkRequest);
     }
 }

@@ -35,9 +35,9 @@ public final class Freno {
     private static final double ANY_VALUE = 1e9;
 
     private final ClientSettings settings;
-    private final Map<CheckRequest, CoalescedCheck> sharedChecks = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<CheckRequest, StoreChecks> sharedChecks = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<CheckRequest, CoalescedCheck> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<CheckRequest, StoreChecks> eldest) {
             return size() > MAX_SHARED_CHECKS;
         }
     };
@@ -146,7 +146,7 @@ public final class Freno {
 
     /** Checks asynchronously whether the app may write to the store. An outage yields an answer, not an exception. */
     public CompletableFuture<Answer> checkAsync(String app, String store) {
-        return getOrCreateSharedCheck(CheckRequest.forWrite(app, store, false)).currentAnswer();
+        return getOrCreateChecks(CheckRequest.forWrite(app, store, false)).checkPlainly();
     }
 
     /**
@@ -174,7 +174,7 @@ public final class Freno {
     }
 
     private Answer checkBlocking(CheckRequest checkRequest) {
-        CompletableFuture<Answer> answer = getOrCreateSharedCheck(checkRequest).currentAnswer();
+        CompletableFuture<Answer> answer = getOrCreateChecks(checkRequest).checkPlainly();
         try {
             return answer.get();
         } catch (InterruptedException e) {
@@ -185,8 +185,8 @@ public final class Freno {
         }
     }
 
-    synchronized CoalescedCheck getOrCreateSharedCheck(CheckRequest checkRequest) {
-        return sharedChecks.computeIfAbsent(checkRequest, key -> new CoalescedCheck(key, transport()));
+    synchronized StoreChecks getOrCreateChecks(CheckRequest checkRequest) {
+        return sharedChecks.computeIfAbsent(checkRequest, key -> new StoreChecks(key, transport()));
     }
 
     ThrottleListeners listeners() {

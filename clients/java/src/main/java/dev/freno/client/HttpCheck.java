@@ -21,6 +21,7 @@ final class HttpCheck extends CompletableFuture<Answer> {
     private final Duration limit;
     private final long askedNanos = System.nanoTime();
     private volatile @Nullable CompletableFuture<?> request;
+    private volatile int failureCountWhenSent;
 
     /** Creates an HTTP check. The request is not sent until {@link #start} is called. */
     HttpCheck(HttpTransport servers, CheckRequest checkRequest, Duration wait) {
@@ -46,7 +47,7 @@ final class HttpCheck extends CompletableFuture<Answer> {
     private void completeWithAnswer(Answer answer, int server) {
         if (!isDone()) {
             complete(servers.recordCheckOutcome(
-                    answer, server, responseOverdueSinceNanos(askedNanos, wait, System.nanoTime())));
+                    answer, server, askedNanos, responseOverdueSinceNanos(askedNanos, wait, System.nanoTime())));
         }
     }
 
@@ -60,6 +61,7 @@ final class HttpCheck extends CompletableFuture<Answer> {
 
     private void sendToServer(int server, Consumer<Answer> then) {
         long sentNanos = System.nanoTime();
+        failureCountWhenSent = servers.failureCount(server);
         CompletableFuture<HttpResponse<String>> exchange = servers.sendRequest(server, checkRequest, wait);
         request = exchange;
         if (isDone()) {
@@ -96,7 +98,7 @@ final class HttpCheck extends CompletableFuture<Answer> {
 
     private Answer recordNoResponse(int server, String why) {
         if (!isDone()) {
-            servers.recordFailure(server);
+            servers.recordFailure(server, failureCountWhenSent);
         }
         return Answer.noResponse(checkRequest, why, false);
     }

@@ -117,13 +117,21 @@ final class HttpTransport implements CheckTransport {
             return CompletableFuture.completedFuture(answerForUnreachableServer(
                     checkRequest, "no answer for " + formatSeconds(outage.outageDuration(now))));
         }
+        if (isFailingOpen(now)) {
+            // The caller does not wait for the trial request that tests whether freno is back, so it takes no turn.
+            new HttpCheck(this, checkRequest.asPlainCheck(), Duration.ZERO).start();
+            return CompletableFuture.completedFuture(answerForUnreachableServer(
+                    checkRequest, "no answer for " + formatSeconds(outage.outageDuration(now))));
+        }
         HttpCheck check = new HttpCheck(this, checkRequest, isInOutage ? Duration.ZERO : wait);
         check.start();
-        // When failing open, do not make the caller wait for the trial request that tests whether freno is back.
-        return isFailingOpen(now)
-                ? CompletableFuture.completedFuture(answerForUnreachableServer(
-                        checkRequest, "no answer for " + formatSeconds(outage.outageDuration(now))))
-                : check;
+        return check;
+    }
+
+    @Override
+    public CompletableFuture<?> sendNotice(CheckRequest notice) {
+        return withTimeLimit(sendRequest(first, notice, Duration.ZERO), NOTICE_TIMEOUT)
+                .handle((response, failure) -> failure == null);
     }
 
     private static String formatSeconds(Duration time) {
@@ -198,9 +206,17 @@ final class HttpTransport implements CheckTransport {
                 .whenComplete((received, failure) -> exchange.cancel(true));
     }
 
-    /** Records that a server did not respond, so that the next request uses another IP address of its host name. */
-    void recordFailure(int server) {
-        failures.incrementAndGet(server);
+    int failureCount(int server) {
+        return failures.get(server);
+    }
+
+    /**
+     * Records that a server did not respond, so that the next request uses another IP address of its host name.
+     *
+     * @param countWhenSent the {@link #failureCount} before the request, so that concurrent requests count once
+     */
+    void recordFailure(int server, int countWhenSent) {
+        failures.compareAndSet(server, countWhenSent, countWhenSent + 1);
     }
 
     /**
@@ -249,7 +265,7 @@ final class HttpTransport implements CheckTransport {
      *
      * @param missingNanos the time since which the response has been overdue, used if the answer has no verdict
      */
-    Answer recordCheckOutcome(Answer answer, int server, long missingNanos) {
+    Answer recordCheckOutcome(Answer answer, int server, long askedNanos, long missingNanos) {
         long now = System.nanoTime();
         if (answer.isAllowedOrRefusedByServer()) {
             first = server;
@@ -259,21 +275,29 @@ final class HttpTransport implements CheckTransport {
                 LOG.log(Level.INFO, "freno answers again, after " + formatSeconds(length));
                 listeners.recovered(length);
             }
-            if (!answer.isWritable()) {
+            if (!answer.isWritable() && !answer.lacksTurn()) {
                 listeners.refused(answer);
             }
             return answer;
         }
-        first = (server + 1) % serverCount();
-        recreateStuckHttpClient(unanswered.incrementAndGet());
-        if (outage.recordFailure(missingNanos, now)) {
-            LOG.log(Level.WARNING, "freno gives no answer: " + answer.message());
-            if (settings.failOpenAfter() != null) {
-                pollServerDuringOutage(new WeakReference<>(this), answer.checkRequest());
-            }
-        }
+        recordUnansweredCheck(answer, server, askedNanos, missingNanos);
         Answer missing = answerForUnreachableServer(answer.checkRequest(), answer.message());
         listeners.failed(missing);
         return missing;
+    }
+
+    private synchronized void recordUnansweredCheck(Answer answer, int server, long askedNanos, long missingNanos) {
+        if (outage.hasFailedSince(askedNanos)) {
+            return;
+        }
+        first = (server + 1) % serverCount();
+        recreateStuckHttpClient(unanswered.incrementAndGet());
+        if (outage.recordFailure(missingNanos, System.nanoTime())) {
+            LOG.log(Level.WARNING, "freno gives no answer: " + answer.message());
+            if (settings.failOpenAfter() != null) {
+                pollServerDuringOutage(
+                        new WeakReference<>(this), answer.checkRequest().asPlainCheck());
+            }
+        }
     }
 }

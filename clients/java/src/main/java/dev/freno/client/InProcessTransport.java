@@ -2,6 +2,7 @@ package dev.freno.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Sends checks to a freno node in this process. No connection can break, so a missing response indicates a bug. */
@@ -14,6 +15,14 @@ record InProcessTransport(CheckService service, ThrottleListeners listeners) imp
         return answer;
     }
 
+    @Override
+    public CompletableFuture<?> sendNotice(CheckRequest notice) {
+        return CompletableFuture.completedFuture(notice.pathAndQuery())
+                .thenCompose(service::get)
+                .orTimeout(NOTICE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .handle((reply, failure) -> failure == null);
+    }
+
     private Answer toAnswer(
             CheckRequest checkRequest, CheckService.@Nullable Reply reply, @Nullable Throwable failure) {
         if (reply == null) {
@@ -22,7 +31,7 @@ record InProcessTransport(CheckService service, ThrottleListeners listeners) imp
             return missing;
         }
         Answer answer = Answer.of(checkRequest, reply.status(), reply.body());
-        if (!answer.isWritable()) {
+        if (!answer.isWritable() && !answer.lacksTurn()) {
             listeners.refused(answer);
         }
         return answer;

@@ -49,6 +49,14 @@ final class OutageCircuitBreaker {
         return inProgress;
     }
 
+    /**
+     * Returns whether another request has failed since this time. When a node dies, the requests of all waiting workers
+     * fail together. They must count as one failure, or the backoff would begin at its maximum.
+     */
+    synchronized boolean hasFailedSince(long askedNanos) {
+        return inProgress && failedNanos - askedNanos > 0;
+    }
+
     /** Returns the duration of the current outage, or zero if there is none or no request has failed recently. */
     synchronized Duration outageDuration(long now) {
         return inProgress && now - failedNanos <= gapNanos ? Duration.ofNanos(now - sinceNanos) : Duration.ZERO;

@@ -3,8 +3,9 @@ package dev.freno.client;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -16,9 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Waits until an app may write to a store, on behalf of all of the app's threads, with one request at a time. A server
  * that supports the {@code wait} parameter holds the request until writes are allowed. A server without that support
- * refuses at once, so the request is repeated after a pause, measured from when it was sent.
+ * refuses at once, so the request is repeated after a pause, measured from when it was sent. The request names the worker
+ * that has waited longest, so the permission can be that worker's turn.
  *
- * <p>Thread-safe. The wait ends when permission is granted, or when no thread is waiting any more.
+ * <p>Thread-safe. The wait ends when the store allows writes, even if no turn is free, or
+ * when no thread is waiting any more.
  */
 final class SharedThrottleWait {
     private static final Logger LOG = System.getLogger(Freno.class.getPackageName());
@@ -45,7 +48,7 @@ final class SharedThrottleWait {
     private final WaitStatistics waitStatistics;
     private final Predicate<Answer> isPermanentRefusal;
     private final long beganNanos = System.nanoTime();
-    private final List<CompletableFuture<Optional<Answer>>> waiting = new ArrayList<>();
+    private final Map<CompletableFuture<Optional<Answer>>, CheckRequest> waiting = new LinkedHashMap<>();
     private boolean begun;
     private boolean over;
     private volatile @Nullable CompletableFuture<Answer> pendingRequest;
@@ -83,9 +86,9 @@ final class SharedThrottleWait {
      * Adds the calling thread to the shared wait. When the wait ends, one thread receives the permission; the other
      * threads receive an empty result one after another, and must check again.
      */
-    CompletableFuture<Optional<Answer>> joinWait() {
+    CompletableFuture<Optional<Answer>> joinWait(CheckRequest ownRequest) {
         CompletableFuture<Optional<Answer>> waiter = new CompletableFuture<>();
-        if (!addWaiter(waiter)) {
+        if (!addWaiter(waiter, ownRequest)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         var unused = waiter.whenComplete((answer, failure) -> {
@@ -96,13 +99,13 @@ final class SharedThrottleWait {
         return waiter;
     }
 
-    private boolean addWaiter(CompletableFuture<Optional<Answer>> waiter) {
+    private boolean addWaiter(CompletableFuture<Optional<Answer>> waiter, CheckRequest ownRequest) {
         boolean first;
         synchronized (this) {
             if (over) {
                 return false;
             }
-            waiting.add(waiter);
+            waiting.put(waiter, ownRequest);
             first = !begun;
             begun = true;
         }
@@ -114,7 +117,7 @@ final class SharedThrottleWait {
 
     private void removeCancelledWaiters() {
         synchronized (this) {
-            waiting.removeIf(CompletableFuture::isDone);
+            waiting.keySet().removeIf(CompletableFuture::isDone);
             if (!over && waiting.isEmpty()) {
                 over = true;
                 waitStatistics.recordWait(beganNanos, System.nanoTime(), cause);
@@ -130,13 +133,18 @@ final class SharedThrottleWait {
         }
     }
 
+    private synchronized Optional<CheckRequest> requestOfFirstWaiter() {
+        return waiting.values().stream().findFirst();
+    }
+
     private void sendLongPoll() {
-        if (hasEnded()) {
+        Optional<CheckRequest> next = requestOfFirstWaiter();
+        if (next.isEmpty()) {
             return;
         }
         try {
             long sentNanos = System.nanoTime();
-            CompletableFuture<Answer> request = transport.sendCheck(checkRequest, LONG_POLL);
+            CompletableFuture<Answer> request = transport.sendCheck(next.get(), LONG_POLL);
             pendingRequest = request;
             cancelRequestIfWaitEnded();
             var unused = request.thenAccept(answer -> onAnswer(answer, sentNanos))
@@ -161,7 +169,7 @@ final class SharedThrottleWait {
     }
 
     private void onAnswer(Answer answer, long sentNanos) {
-        if (answer.isWritable()) {
+        if (answer.isWritable() || answer.lacksTurn()) {
             releaseWaiters(Optional.of(answer));
         } else if (isPermanentRefusal.test(answer)) {
             releaseWaiters(Optional.empty());
@@ -190,7 +198,7 @@ final class SharedThrottleWait {
                 waitStatistics.recordWait(beganNanos, System.nanoTime(), cause);
             }
             over = true;
-            waiters = List.copyOf(waiting);
+            waiters = List.copyOf(waiting.keySet());
             waiting.clear();
         }
         logEndOfWait(System.nanoTime());

@@ -8,14 +8,18 @@ import java.time.Duration;
  */
 public interface ThrottleListener {
 
-    /** Called when freno refuses a check. While an app is waiting, the call repeats every few seconds. */
+    /**
+     * Called when freno refuses a check. While an app is waiting, the call repeats every few seconds. Waiting for a turn
+     * is no refusal.
+     */
     default void refused(Answer answer) {}
 
     /**
      * Called when an app receives permission to write after having to wait.
      *
      * @param time the duration of the wait
-     * @param why the last refusal, or a writable answer if the app only paused because a store was near its threshold
+     * @param why the last refusal, or a writable answer if the app only waited for its {@linkplain Answer#isTurn turn},
+     *     or paused because a store was near its threshold
      */
     default void waited(Duration time, Answer why) {}
 

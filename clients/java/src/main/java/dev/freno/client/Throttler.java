@@ -2,6 +2,7 @@ package dev.freno.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -18,7 +19,8 @@ import java.util.concurrent.ExecutionException;
  * }</pre>
  *
  * <p>Wait outside of transactions, because a waiting transaction keeps its locks. Threads may share a throttler or have
- * one each; in both cases, threads that send the same check share freno's responses.
+ * one each; in both cases, each thread is a worker that takes its own turns. A turn lasts until the thread waits
+ * again, or calls {@link #endTurn}.
  *
  * <p>Immutable and thread-safe.
  */
@@ -29,7 +31,7 @@ public final class Throttler {
     private final String app;
     private final List<String> stores;
     private final Options options;
-    private final List<CoalescedCheck> sharedChecks;
+    private final List<StoreChecks> storeChecks;
     private final ChunkPacer pace = new ChunkPacer();
     private final ThreadLocal<Long> permittedNanos = new ThreadLocal<>();
 
@@ -41,6 +43,13 @@ public final class Throttler {
     @FunctionalInterface
     public interface Chunk<T, E extends Exception> {
         void run(List<T> items) throws E;
+    }
+
+    /** The permission to write one chunk, for a try-with-resources statement. */
+    public interface Turn extends AutoCloseable {
+        /** Ends the turn, like {@link Throttler#endTurn}. A tight loop of short blocks shares one turn. */
+        @Override
+        void close();
     }
 
     Throttler(Freno freno, String app, List<String> stores) {
@@ -55,8 +64,12 @@ public final class Throttler {
         this.app = app;
         this.stores = stores;
         this.options = options;
-        this.sharedChecks = stores.stream()
-                .map(store -> freno.getOrCreateSharedCheck(CheckRequest.forWrite(app, store, options.lowPriority())))
+        this.storeChecks = stores.stream()
+                .map(store -> CheckRequest.forWrite(app, store, options.lowPriority()))
+                .distinct()
+                // All workers take their turns in the same order, so that two of them cannot block each other.
+                .sorted(Comparator.comparing(CheckRequest::store))
+                .map(freno::getOrCreateChecks)
                 .toList();
     }
 
@@ -68,7 +81,8 @@ public final class Throttler {
     /**
      * Returns a throttler that runs at full speed until freno refuses a check. By default, a job pauses between chunks
      * once a store reaches half its threshold. The pause grows to nine times the duration of a chunk, and lasts until
-     * the load falls if the store is about to be throttled.
+     * the load falls if the store is about to be throttled. Where freno gives turns, the turns set the pace, with or
+     * without this option.
      */
     public Throttler withoutPace() {
         return withOptions(new Options(options.lowPriority(), false, options.longestWait()));
@@ -76,7 +90,7 @@ public final class Throttler {
 
     /**
      * Returns a throttler that throws {@link NotPermittedException} if a permission takes longer than this. By default,
-     * a job waits forever.
+     * a job waits forever. A job that only lacks its turn by then writes without one.
      */
     public Throttler withLongestWait(Duration longestWait) {
         if (longestWait.isNegative() || longestWait.compareTo(FOREVER) > 0) {
@@ -111,7 +125,7 @@ public final class Throttler {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        CompletableFuture<Void> permission = permission(lastChunk);
+        CompletableFuture<Void> permission = permissionForCurrentThread(lastChunk);
         try {
             permission.get();
         } catch (InterruptedException e) {
@@ -125,20 +139,81 @@ public final class Throttler {
         permittedNanos.set(System.nanoTime());
     }
 
+    /** Waits like {@link #awaitPermission()}, and returns a turn to close after the chunk. */
+    public Turn awaitTurn() throws InterruptedException {
+        Turn turn = beginBlock();
+        awaitPermission();
+        return turn;
+    }
+
+    /** Waits like {@link #awaitPermission(Duration)}, and returns a turn to close after the chunk. */
+    public Turn awaitTurn(Duration lastChunk) throws InterruptedException {
+        Turn turn = beginBlock();
+        awaitPermission(lastChunk);
+        return turn;
+    }
+
+    private Turn beginBlock() {
+        List<StoreWorker> workers = workersOfCurrentThread();
+        Worker first = workers.get(0).worker();
+        boolean isLoop = first.isInTightLoop();
+        return () -> {
+            if (!isLoop || !first.mayReuseTurn()) {
+                StoreWorker.endTurns(workers).join();
+            }
+            first.recordBlockEnd();
+        };
+    }
+
+    /**
+     * Ends the current thread's turn, if it holds one, so that other workers need not wait for the turn to expire. Call
+     * it after the last chunk, and before a long pause. Blocks for at most half a second, and never fails.
+     */
+    public void endTurn() {
+        StoreWorker.endTurns(workersOfCurrentThread()).join();
+    }
+
+    private List<StoreWorker> workersOfCurrentThread() {
+        return storeChecks.stream()
+                .map(checks -> new StoreWorker(checks, checks.workerOfCurrentThread()))
+                .toList();
+    }
+
     /**
      * Returns a future that completes when the app may write, or fails with the {@link NotPermittedException} that
-     * {@link #awaitPermission()} would throw. Cancel the future to stop waiting.
+     * {@link #awaitPermission()} would throw. Cancel the future to stop waiting. Each pending future is a worker of its
+     * own, whose turn ends with a later call of this method on any thread.
      *
      * @param lastChunk the duration of the previous chunk, or zero before the first chunk
      */
     public CompletableFuture<Void> permission(Duration lastChunk) {
+        List<StoreWorker> workers = storeChecks.stream()
+                .map(checks -> new StoreWorker(checks, checks.taskWorkers().borrowWorker()))
+                .toList();
+        return requestPermission(
+                workers,
+                lastChunk,
+                () -> workers.forEach(store -> store.checks().taskWorkers().returnWorker(store.worker())));
+    }
+
+    /**
+     * Like {@link #permission}, for a thread that writes the chunk itself, but has other things to do while it waits.
+     * The turn belongs to the current thread.
+     */
+    public CompletableFuture<Void> permissionForCurrentThread(Duration lastChunk) {
+        return requestPermission(workersOfCurrentThread(), lastChunk, () -> {});
+    }
+
+    private CompletableFuture<Void> requestPermission(
+            List<StoreWorker> workers, Duration lastChunk, Runnable onPermitted) {
         WritePermissionFuture permission = new WritePermissionFuture(
-                sharedChecks,
+                workers,
                 freno.listeners(),
                 options.paced() ? pace : null,
                 lastChunk.toNanos(),
-                options.longestWait().toNanos());
-        permission.checkStores();
+                options.longestWait().toNanos(),
+                onPermitted);
+        permission.start();
         return permission;
     }
 
@@ -154,16 +229,20 @@ public final class Throttler {
         if (size < 1) {
             throw new IllegalArgumentException("the chunk size must be at least 1: " + size);
         }
-        List<T> chunk = new ArrayList<>();
-        for (T item : items) {
-            chunk.add(item);
-            if (chunk.size() == size) {
-                run(chunk, work);
-                chunk = new ArrayList<>();
+        try {
+            List<T> chunk = new ArrayList<>();
+            for (T item : items) {
+                chunk.add(item);
+                if (chunk.size() == size) {
+                    run(chunk, work);
+                    chunk = new ArrayList<>();
+                }
             }
-        }
-        if (!chunk.isEmpty()) {
-            run(chunk, work);
+            if (!chunk.isEmpty()) {
+                run(chunk, work);
+            }
+        } finally {
+            endTurn();
         }
     }
 

@@ -2,21 +2,42 @@ package dev.freno.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future permission to write one chunk. The future completes when all stores allow writes and the pause that their
- * load requires has passed. Cancel the future to stop waiting.
+ * The future permission to write one chunk. The future completes when each store has given a turn, or allows writes
+ * without turns and the pause that its load requires has passed. Cancel the future to stop waiting.
  */
 final class WritePermissionFuture extends CompletableFuture<Void> {
     /** The longest pause before the stores are checked again, because their load may change during the pause. */
     private static final long LONGEST_REST_NANOS = Duration.ofMillis(50).toNanos();
 
-    private final List<CoalescedCheck> sharedChecks;
+    /** The first request for a turn is short, so that the listeners learn soon if the store refuses writes. */
+    private static final Duration FIRST_TURN_WAIT = Duration.ofSeconds(1);
+
+    private static final Duration TURN_WAIT = Duration.ofSeconds(3);
+
+    /** Prevents a busy loop if a node answers {@code NO_TURN} without waiting. */
+    private static final long BETWEEN_TURN_REQUESTS_NANOS =
+            Duration.ofMillis(50).toNanos();
+
+    /** A turn that arrives sooner than this is not reported as a wait: the request itself takes some time. */
+    private static final long REPORTED_TURN_WAIT_NANOS = Duration.ofMillis(10).toNanos();
+
+    /** If another store delays the worker for longer than this, a plain check must confirm a turn. */
+    private static final long FRESH_TURN_NANOS = Duration.ofMillis(50).toNanos();
+
+    private final List<StoreWorker> stores;
+
+    /** When the worker got each turn that it holds for this chunk. */
+    private final Map<StoreWorker, Long> turnNanos = new ConcurrentHashMap<>();
+
     private final ThrottleListeners listeners;
     private final @Nullable ChunkPacer pace;
     private final long chunkNanos;
@@ -27,47 +48,130 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
 
     private volatile @Nullable CompletableFuture<?> pendingWait;
     private volatile @Nullable Answer waitReason;
+    private volatile boolean hasRequestedTurn;
+    private volatile long nextTurnRequestNanos = askedNanos;
+
+    /** Returns the workers to their owner, before the caller's next stage can ask for the next permission. */
+    private final Runnable onPermitted;
 
     /**
-     * Creates a pending permission to write. No check is sent until {@link #checkStores()} is called.
+     * Creates a pending permission to write. No check is sent until {@link #start()} is called.
      *
      * @param pace computes the pause when a store is near its threshold, or null for no pauses
      * @param chunkNanos the duration of the previous chunk
      */
     WritePermissionFuture(
-            List<CoalescedCheck> sharedChecks,
+            List<StoreWorker> stores,
             ThrottleListeners listeners,
             @Nullable ChunkPacer pace,
             long chunkNanos,
-            long longestWaitNanos) {
+            long longestWaitNanos,
+            Runnable onPermitted) {
         this.pace = pace;
-        this.sharedChecks = sharedChecks;
+        this.stores = stores;
+        this.onPermitted = onPermitted;
         this.listeners = listeners;
         this.chunkNanos = chunkNanos;
         this.longestWaitNanos = longestWaitNanos;
     }
 
     /** Checks all stores, repeatedly if necessary, until all of them allow the write. */
-    void checkStores() {
+    void start() {
+        if (stores.stream().allMatch(store -> store.worker().mayReuseTurn())) {
+            onAllowed(null);
+            return;
+        }
+        // Two workers would block each other if one kept its old turn on the second store while it waits for the first.
+        runWhenCompleted(StoreWorker.endTurns(stores.subList(1, stores.size())), ended -> checkStores());
+    }
+
+    private void checkStores() {
         checkStores(0, null);
     }
 
+    /** Checks the stores from this index on. {@code busiest} has the highest load of the earlier stores without turns. */
     private void checkStores(int index, @Nullable Answer busiest) {
         if (isDone()) {
             return;
         }
-        if (index == sharedChecks.size()) {
+        if (index == stores.size()) {
             onAllowed(busiest);
             return;
         }
-        CoalescedCheck sharedCheck = sharedChecks.get(index);
-        runWhenCompleted(sharedCheck.currentAnswer(), answer -> {
-            if (answer.isWritable()) {
-                checkStores(index + 1, busiest == null || answer.load() > busiest.load() ? answer : busiest);
+        StoreWorker store = stores.get(index);
+        Long grantedNanos = turnNanos.get(store);
+        if (grantedNanos != null && System.nanoTime() - grantedNanos < FRESH_TURN_NANOS) {
+            checkStores(index + 1, busiest);
+            return;
+        }
+        // The lack of a turn alone must not fail a job, so a plain check decides when the longest wait is over.
+        boolean isPlain = grantedNanos != null || remainingWaitNanos() <= 0;
+        runWhenCompleted(isPlain ? store.checks().checkPlainly() : requestTurn(store), answer -> {
+            store.checks().recordAnswer(answer);
+            if (answer.concernsOneWorker()) {
+                onTurnAnswer(store, answer);
+            } else if (!answer.isWritable()) {
+                onRefused(store, answer);
             } else {
-                onRefused(sharedCheck, answer);
+                boolean setsPace = grantedNanos == null && (busiest == null || answer.load() > busiest.load());
+                checkStores(index + 1, setsPace ? answer : busiest);
             }
         });
+    }
+
+    private long remainingWaitNanos() {
+        return askedNanos + longestWaitNanos - System.nanoTime();
+    }
+
+    private CompletableFuture<Answer> requestTurn(StoreWorker store) {
+        if (!store.checks().givesTurns()) {
+            return store.checks().shareRequest(store.worker());
+        }
+        long leftMillis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(remainingWaitNanos())) + 1;
+        long waitMillis = Math.min(leftMillis, (hasRequestedTurn ? TURN_WAIT : FIRST_TURN_WAIT).toMillis());
+        hasRequestedTurn = true;
+        nextTurnRequestNanos = System.nanoTime() + BETWEEN_TURN_REQUESTS_NANOS;
+        return cancelWithPermission(store.checks().requestTurn(store.worker(), Duration.ofMillis(waitMillis)));
+    }
+
+    private <T> CompletableFuture<T> cancelWithPermission(CompletableFuture<T> waiting) {
+        pendingWait = waiting;
+        if (isDone()) {
+            waiting.cancel(false);
+        }
+        return waiting;
+    }
+
+    /** Handles this worker's turn, another worker's turn, or {@code NO_TURN}. */
+    private void onTurnAnswer(StoreWorker store, Answer answer) {
+        long now = System.nanoTime();
+        if (!answer.isTurn()
+                || !answer.checkRequest().worker().equals(store.worker().id())) {
+            checkStoresAfter(Math.min(nextTurnRequestNanos - now, remainingWaitNanos()));
+            return;
+        }
+        store.worker().recordTurn(answer);
+        turnNanos.put(store, now);
+        if (waitReason == null && hasRequestedTurn && now - askedNanos > REPORTED_TURN_WAIT_NANOS) {
+            waitReason = answer;
+        }
+        if (isDone()) {
+            var unused = endUnusedTurns();
+        } else if (stores.size() == 1) {
+            onAllowed(null);
+        } else {
+            checkStores();
+        }
+    }
+
+    private CompletableFuture<Void> endUnusedTurns() {
+        List<StoreWorker> holders = List.copyOf(turnNanos.keySet());
+        turnNanos.clear();
+        return StoreWorker.endTurns(holders);
+    }
+
+    private void checkStoresAfter(long nanos) {
+        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS).execute(this::checkStores);
     }
 
     private <T> void runWhenCompleted(CompletableFuture<T> source, Consumer<T> next) {
@@ -77,21 +181,23 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
         });
     }
 
-    private void onRefused(CoalescedCheck sharedCheck, Answer answer) {
+    private void onRefused(StoreWorker store, Answer answer) {
         waitReason = answer;
-        long leftNanos = askedNanos + longestWaitNanos - System.nanoTime();
-        if (leftNanos <= 0 || sharedCheck.isPermanentRefusal(answer)) {
+        // A refusal can last for hours, during which the turns on the other stores would hold back other workers.
+        runWhenCompleted(endUnusedTurns(), ended -> awaitEndOfRefusal(store, answer));
+    }
+
+    private void awaitEndOfRefusal(StoreWorker store, Answer answer) {
+        long leftNanos = remainingWaitNanos();
+        if (leftNanos <= 0 || store.checks().isPermanentRefusal(answer)) {
             completeExceptionally(new NotPermittedException(answer));
             return;
         }
         if (pace != null && answer.load() > 1) {
             pace.recordOverload();
         }
-        CompletableFuture<Optional<Answer>> waiting = sharedCheck.awaitWritable();
-        pendingWait = waiting;
-        if (isDone()) {
-            waiting.cancel(false);
-        }
+        CompletableFuture<Optional<Answer>> waiting =
+                cancelWithPermission(store.checks().awaitWritable(store.worker()));
         CompletableFuture<Optional<Answer>> limited = waiting.copy().orTimeout(leftNanos, TimeUnit.NANOSECONDS);
         runWhenCompleted(limited.exceptionally(late -> Optional.empty()), permission -> {
             waiting.cancel(false);
@@ -99,7 +205,10 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
                 pace.recordOverloadEnd();
                 restingNanos = System.nanoTime();
             }
-            if (permission.isPresent() && sharedChecks.size() == 1) {
+            permission.ifPresent(store.checks()::recordAnswer);
+            if (permission.isPresent() && permission.get().concernsOneWorker()) {
+                onTurnAnswer(store, permission.get());
+            } else if (permission.isPresent() && stores.size() == 1) {
                 onAllowed(permission.get());
             } else {
                 checkStores();
@@ -111,14 +220,14 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
         long left = pace == null || busiest == null ? 0 : remainingPauseNanos(pace, busiest.load());
         if (left > 0) {
             waitReason = waitReason == null ? busiest : waitReason;
-            CompletableFuture.delayedExecutor(Math.min(left, LONGEST_REST_NANOS), TimeUnit.NANOSECONDS)
-                    .execute(this::checkStores);
+            checkStoresAfter(Math.min(left, LONGEST_REST_NANOS));
             return;
         }
         Answer reason = waitReason;
         if (reason != null) {
             listeners.waited(Duration.ofNanos(System.nanoTime() - askedNanos), reason);
         }
+        onPermitted.run();
         complete(null);
     }
 
@@ -137,6 +246,9 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
     public boolean cancel(boolean mayInterruptIfRunning) {
         boolean cancelled = super.cancel(mayInterruptIfRunning);
         cancelPendingWait();
+        if (cancelled) {
+            var unused = endUnusedTurns();
+        }
         return cancelled;
     }
 

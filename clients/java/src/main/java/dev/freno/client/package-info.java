@@ -3,8 +3,8 @@
  * {@link dev.freno.client.Freno}.
  *
  * <p>The client uses only freno's public HTTP API. For example, before each chunk of the app "archiver" it sends
- * {@code GET /check/archiver/mysql/main1}. Status 200 allows the write. After status 429, the client repeats the check
- * with {@code ?wait=5000ms}, so that the server responds as soon as the replicas have caught up. The client uses GET
+ * {@code GET /check/archiver/mysql/main1?worker=ID&wait=1000ms}. The server responds as soon as it is that worker's
+ * turn, and status 200 allows the write. After status 429, the client repeats the check. The client uses GET
  * rather than HEAD, because the body gives the reason and shows how close the store is to its threshold.
  */
 @NullMarked

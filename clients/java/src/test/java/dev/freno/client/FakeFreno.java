@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 public final class FakeFreno implements AutoCloseable {
     public static final String OK =
             "{'StatusCode':200,'Value':0.01,'Threshold':1,'Message':'','Reason':'OK','AgeMillis':20,'Load':0.01}";
+    public static final String TURN = OK.replace("}", ",'TurnReuseMillis':0}");
     public static final String BEHIND = "{'StatusCode':429,'Value':2.71,'Threshold':1,'Message':'Threshold exceeded',"
             + "'Reason':'THRESHOLD_EXCEEDED','Host':'replica-2:3306','Metric':'default','AgeMillis':23,'Load':2.71}";
     static final String NO_LEADER =
@@ -43,6 +44,10 @@ public final class FakeFreno implements AutoCloseable {
 
     /** A received request: its path and query, and its {@code Authorization} and {@code User-Agent} headers. */
     public record Request(String target, String login, String agent) {
+        public String targetWithoutWorker() {
+            return target.replaceFirst("[?&]worker=[^&]*", "");
+        }
+
         boolean isLongPoll() {
             return WAIT.matcher(target).find();
         }

@@ -58,4 +58,12 @@ class OutageCircuitBreakerTest {
         assertThat(HttpCheck.responseOverdueSinceNanos(START, Duration.ZERO, START + SECOND))
                 .isEqualTo(START);
     }
+
+    @Test
+    void requestsThatWereInFlightTogetherAreOneFailure() {
+        outage.recordFailure(START, START + SECOND);
+
+        assertThat(outage.hasFailedSince(START)).isTrue();
+        assertThat(outage.hasFailedSince(START + 2 * SECOND)).isFalse();
+    }
 }

@@ -36,6 +36,11 @@ class SharedThrottleWaitTest {
         }
 
         @Override
+        public CompletableFuture<?> sendNotice(CheckRequest notice) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public boolean isReachable() {
             return true;
         }
@@ -52,7 +57,9 @@ class SharedThrottleWaitTest {
     void sharedWaitReleasesItsThreadsWhenACheckThrows(boolean isLater) {
         SharedThrottleWait wait = waitFor(new Failing(isLater), answer -> false);
 
-        assertThat(wait.joinWait()).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(Optional.empty());
+        assertThat(wait.joinWait(QUESTION))
+                .succeedsWithin(Duration.ofMinutes(1))
+                .isEqualTo(Optional.empty());
         assertThat(wait.hasEnded()).isTrue();
     }
 
@@ -62,6 +69,8 @@ class SharedThrottleWaitTest {
             throw new OutOfMemoryError("played");
         });
 
-        assertThat(wait.joinWait()).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(Optional.empty());
+        assertThat(wait.joinWait(QUESTION))
+                .succeedsWithin(Duration.ofMinutes(1))
+                .isEqualTo(Optional.empty());
     }
 }

@@ -324,7 +324,7 @@ class ThrottlerTest {
         assertThat(waits(both)).isTrue();
 
         assertThat(server.requests)
-                .extracting(FakeFreno.Request::target)
+                .extracting(FakeFreno.Request::targetWithoutWorker)
                 .containsExactly("/check/archiver/mysql/main1?p=low", "/check/archiver/mysql/main2?p=low");
     }
 

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a method that writes one chunk of a job. Each call waits until freno allows the app to write.
+ * Marks a method that writes one chunk of a job. Each call waits for its turn, and ends the turn when it returns.
  *
  * <pre>{@code
  * @Throttled("mysql/main1")

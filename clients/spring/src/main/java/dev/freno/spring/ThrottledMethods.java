@@ -58,12 +58,13 @@ final class ThrottledMethods implements MethodInterceptor {
                     "called within a transaction, whose locks would be held while it waits: " + method);
         }
         MethodThrottle chunk = chunks.computeIfAbsent(method, this::createMethodThrottle);
-        awaitPermission(chunk, method);
+        Throttler.Turn turn = awaitTurn(chunk, method);
         long beganNanos = System.nanoTime();
         try {
             return call.proceed();
         } finally {
             chunk.took = Duration.ofNanos(System.nanoTime() - beganNanos);
+            turn.close();
         }
     }
 
@@ -77,9 +78,9 @@ final class ThrottledMethods implements MethodInterceptor {
         return new MethodThrottle(throttled.lowPriority() ? throttler.withLowPriority() : throttler);
     }
 
-    private static void awaitPermission(MethodThrottle chunk, Method method) throws InterruptedException {
+    private static Throttler.Turn awaitTurn(MethodThrottle chunk, Method method) throws InterruptedException {
         try {
-            chunk.throttler.awaitPermission(chunk.took);
+            return chunk.throttler.awaitTurn(chunk.took);
         } catch (InterruptedException e) {
             if (Arrays.asList(method.getExceptionTypes()).contains(InterruptedException.class)) {
                 throw e;

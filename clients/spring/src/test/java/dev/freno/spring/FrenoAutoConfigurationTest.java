@@ -153,7 +153,20 @@ class FrenoAutoConfigurationTest {
 
             assertThat(started.getBean(Events.class))
                     .containsExactly("THRESHOLD_EXCEEDED", "begin", "deleted", "commit");
-            assertThat(server.requests.get(0).target()).isEqualTo("/check/shop/mysql/main1");
+            assertThat(server.requests.get(0).targetWithoutWorker()).isEqualTo("/check/shop/mysql/main1");
+        });
+    }
+
+    @Test
+    void throttledMethodEndsItsTurnWhenItReturns() {
+        context.run(started -> {
+            server.respondWith(FakeFreno.TURN);
+
+            started.getBean(Purge.class).deleteChunk();
+
+            Wait.until("the end of the turn", () -> server.requests.size() == 2);
+            assertThat(server.requests.get(1).target())
+                    .isEqualTo(server.requests.get(0).target() + "&done");
         });
     }
 
@@ -194,7 +207,7 @@ class FrenoAutoConfigurationTest {
             started.getBean(Purge.class).plain();
 
             assertThat(server.requests)
-                    .extracting(FakeFreno.Request::target)
+                    .extracting(FakeFreno.Request::targetWithoutWorker)
                     .containsExactly("/check/archiver/mysql/main1?p=low", "/check/archiver/mysql/main2?p=low");
         });
     }

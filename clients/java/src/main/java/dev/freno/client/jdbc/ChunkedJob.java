@@ -158,6 +158,8 @@ public final class ChunkedJob {
                 throw skippedRowsException(job, runner.keptRows(), runner.sqlToChangeSkippedRows());
             }
             return reporter.latest;
+        } finally {
+            throttler.endTurn();
         }
     }
 
@@ -174,6 +176,8 @@ public final class ChunkedJob {
         try (ChangeJob run = createChangeJob(table, 0, statements)) {
             DryRunResult trial = run.dryRun();
             return new Trial(trial.rows(), trial.changed(), trial.time(), trial.warnings());
+        } finally {
+            throttler.endTurn();
         }
     }
 
@@ -247,16 +251,23 @@ public final class ChunkedJob {
             if (isWarningDue) {
                 LOG.log(Level.WARNING, "{0}: retrying a chunk: {1}", job, failure.message());
             }
-            Thread.sleep(pause.toMillis());
+            pauseWithoutTurn(pause);
         }
 
         @Override
         public void awaitPermission(Duration lastChunkTime) throws InterruptedException {
             if (rateLimit != null) {
-                TimeUnit.NANOSECONDS.sleep(
-                        rateLimit.remainingPause(System.nanoTime()).toNanos());
+                pauseWithoutTurn(rateLimit.remainingPause(System.nanoTime()));
             }
             throttler.awaitPermission(lastChunkTime);
+        }
+
+        private void pauseWithoutTurn(Duration pause) throws InterruptedException {
+            if (pause.toNanos() > 0) {
+                long endNanos = System.nanoTime() + pause.toNanos();
+                throttler.endTurn();
+                TimeUnit.NANOSECONDS.sleep(endNanos - System.nanoTime());
+            }
         }
     }
 

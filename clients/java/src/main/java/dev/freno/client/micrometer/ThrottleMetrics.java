@@ -11,7 +11,8 @@ import java.time.Duration;
  *
  * <ul>
  *   <li>{@code freno.client.waits}: the time that apps waited for permission, tagged with {@code app}, {@code store}
- *       and {@code reason}. The reason {@code OK} means a pause because the store was near its threshold
+ *       and {@code reason}. The reason {@code OK} means a wait for a turn, or a pause because the store was near
+ *       its threshold
  *   <li>{@code freno.client.refusals}: the number of refused checks, with the same tags
  *   <li>{@code freno.client.failures}: the number of checks without a response, tagged with {@code app} and
  *       {@code store}

@@ -54,8 +54,8 @@ public final class ThrottledSteps implements StepInterruptionPolicy {
     public void checkInterrupted(StepExecution step) throws JobInterruptedException {
         stops.checkInterrupted(step);
         Long permitted = permittedNanos.get();
-        CompletableFuture<Void> permission =
-                throttler.permission(Duration.ofNanos(permitted == null ? 0 : System.nanoTime() - permitted));
+        CompletableFuture<Void> permission = throttler.permissionForCurrentThread(
+                Duration.ofNanos(permitted == null ? 0 : System.nanoTime() - permitted));
         try {
             while (!awaitPermissionBriefly(permission, step)) {
                 stops.checkInterrupted(step);
@@ -67,7 +67,7 @@ public final class ThrottledSteps implements StepInterruptionPolicy {
                 // The permission may have become stale during a slow query of the job repository.
                 if (isGranted && System.nanoTime() - asked > PERMISSION_NANOS) {
                     permission.cancel(true);
-                    permission = throttler.permission(Duration.ZERO);
+                    permission = throttler.permissionForCurrentThread(Duration.ZERO);
                 }
             }
         } finally {

@@ -17,11 +17,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class ConnectionCountingFreno implements AutoCloseable {
     private static final String NEAR = "\"Value\":0.99,\"Threshold\":1,\"AgeMillis\":20,\"Load\":0.99";
     private static final String NO_LEADER = "{\"StatusCode\":404,\"Message\":\"No leader\",\"Reason\":\"NO_LEADER\"}";
+    private static final String NO_TURN = "{\"StatusCode\":429,\"Message\":\"No turn\",\"Reason\":\"NO_TURN\"}";
 
-    /** The JSON fields of the HTTP 200 response, by store name. */
+    /** The JSON fields of the HTTP 200 response, by store name. The store "crowded" never has a free turn. */
     private static final Map<String, String> STORES = Map.of(
             "fine",
             "\"Value\":0.01,\"Threshold\":1,\"AgeMillis\":20,\"Load\":0.01",
+            "turns",
+            "\"TurnReuseMillis\":0",
+            "long-turns",
+            "\"TurnReuseMillis\":600000",
+            "crowded",
+            NEAR,
             "near",
             NEAR,
             "requires",
@@ -36,6 +43,11 @@ public final class ConnectionCountingFreno implements AutoCloseable {
 
     /** @param connection the sequence number of the TCP connection, starting at 1 */
     public record ReceivedCheck(int connection, String path) {
+        /** Returns the id of the worker, or an empty string for a plain check. */
+        public String worker() {
+            return path.contains("worker=") ? path.replaceAll(".*worker=|&.*", "") : "";
+        }
+
         String store() {
             return path.replaceAll(".*/|[?].*", "");
         }
@@ -115,10 +127,21 @@ public final class ConnectionCountingFreno implements AutoCloseable {
     }
 
     private String buildHttpResponse(ReceivedCheck question) {
-        boolean hasNoLeader = firstHasNoLeader && question.connection == 1;
-        String body = hasNoLeader ? NO_LEADER : "{\"StatusCode\":200," + STORES.get(question.store()) + "}";
-        return "HTTP/1.1 %s\r\nContent-Length: %d\r\n\r\n%s"
-                .formatted(hasNoLeader ? "404 Not Found" : "200 OK", body.length(), body);
+        if (firstHasNoLeader && question.connection == 1) {
+            return buildHttpResponse("404 Not Found", NO_LEADER);
+        }
+        if (question.store().equals("crowded") && !question.worker().isEmpty()) {
+            return buildHttpResponse("429 Too Many Requests", NO_TURN);
+        }
+        boolean isPlainCheckOfTurnStore =
+                question.store().endsWith("turns") && question.worker().isEmpty();
+        return buildHttpResponse(
+                "200 OK",
+                "{\"StatusCode\":200," + STORES.get(isPlainCheckOfTurnStore ? "fine" : question.store()) + "}");
+    }
+
+    private static String buildHttpResponse(String status, String body) {
+        return "HTTP/1.1 %s\r\nContent-Length: %d\r\n\r\n%s".formatted(status, body.length(), body);
     }
 
     @Override

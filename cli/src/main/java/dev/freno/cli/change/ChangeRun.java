@@ -15,6 +15,7 @@ import dev.freno.client.Answer;
 import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;
 import dev.freno.client.ThrottleListener;
+import dev.freno.client.Throttler;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -214,6 +215,7 @@ public final class ChangeRun {
         Freno freno = dryRunRows == null
                 ? client.withListener(view)
                 : client.withListener(view).withListener(new FirstThrottleReasonPrinter());
+        Throttler throttler = freno.throttler(app, store);
         try (RunMonitor monitor = new RunMonitor(view, stop);
                 JobSessions sessions = new JobSessions(database, change.timing(), view::printLine)) {
             sessions.adopt(session);
@@ -230,8 +232,7 @@ public final class ChangeRun {
                 view.printLine(deadline.describe(change.timing().runTimeLimit()));
                 monitor.stopAfterTimeLimit(deadline.timeLeft());
             }
-            RunContext run =
-                    new RunContext(sessions, freno.throttler(app, store), view, stop, isPostgres(), !output.isQuiet());
+            RunContext run = new RunContext(sessions, throttler, view, stop, isPostgres(), !output.isQuiet());
             if (dryRunRows != null) {
                 dryRunJobs(run);
                 return;
@@ -255,6 +256,8 @@ public final class ChangeRun {
             if (!isFinished && monitor.switchoverError() != null) {
                 throw new IOException(monitor.switchoverError());
             }
+        } finally {
+            throttler.endTurn();
         }
     }
 

@@ -108,6 +108,9 @@ final class JobPacer {
     /** Waits for what is left of the pause after the last chunk. */
     void awaitNextChunk() throws SQLException, InterruptedException {
         long endNanos = chunkEndNanos + pause.toNanos();
+        if (endNanos - System.nanoTime() > 0) {
+            run.throttler().endTurn();
+        }
         for (long fromNanos = System.nanoTime(); endNanos - fromNanos > 0; ) {
             long sleepNanos = load == null || sampledSession == null
                     ? LONGEST_SLEEP_NANOS

@@ -70,6 +70,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private void leaveTimeForCtrlC(@Nullable TableShare share) throws SQLException, InterruptedException {
         if (mayNeedCtrlC && share != null) {
             mayNeedCtrlC = false;
+            run.throttler().endTurn();
             ShareOfTable.pauseIfNearlyAll(share, run);
         }
     }
@@ -95,6 +96,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
             BackgroundRowCounter started =
                     new BackgroundRowCounter(job, view, run.sessions().statementCanceller(), needsShare);
             count = started;
+            run.throttler().endTurn();
             started.start();
             pacer.awaitRowCount(job, started);
             if (mayNeedCtrlC) {
@@ -110,6 +112,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     @Override
     public void pauseBeforeRetry(SqlFailure failure, Duration pause, boolean isWarningDue)
             throws SQLException, InterruptedException {
+        run.throttler().endTurn();
         run.sessions().onChunkFailed(failure);
         if (failure.isLockTimeout()) {
             status.onLockTimeout();

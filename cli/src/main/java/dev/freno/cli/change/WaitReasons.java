@@ -57,6 +57,9 @@ final class WaitReasons {
 
     /** Names what slows the job down although its checks pass, such as "the lag of db2". */
     static String describeNearLimit(Answer permission) {
+        if (permission.isTurn()) {
+            return "waiting for its turns";
+        }
         String host = shortHostName(permission);
         return switch (permission.metric()) {
             case "load", "busy" -> "the limit on active sessions";

@@ -47,16 +47,18 @@ public final class RunCommand extends ThrottleWaitingCommand {
 
     @Override
     protected int run(NodeClient node) throws InterruptedException {
-        int outcome = awaitPermission(node, limit);
+        String worker = WorkerIds.newId();
+        int outcome = awaitPermission(node, worker, limit);
         if (outcome != EXIT_OK) {
             return outcome;
         }
         try (PausableProcess process = PausableProcess.start(command)) {
             forwardSignals(process);
             while (!process.awaitExit(INTERVAL)) {
-                if (pause && sendCheck(node, Duration.ZERO) != EXIT_OK) {
+                if (pause && sendPlainCheck(node) != EXIT_OK) {
                     process.pause();
-                    while (process.isPaused() && awaitPermission(node, PAUSED_CHECK_WAIT) != EXIT_OK) {
+                    endTurn(node);
+                    while (process.isPaused() && awaitPermission(node, worker, PAUSED_CHECK_WAIT) != EXIT_OK) {
                         process.awaitExit(INTERVAL);
                     }
                     process.resume();
@@ -65,6 +67,8 @@ public final class RunCommand extends ThrottleWaitingCommand {
             return process.exitCode();
         } catch (IOException e) {
             return failWithExitCode(CANNOT_RUN, String.valueOf(e.getMessage()));
+        } finally {
+            endTurn(node);
         }
     }
 

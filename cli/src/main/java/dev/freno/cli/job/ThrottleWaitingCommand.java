@@ -18,11 +18,17 @@ import picocli.CommandLine.Mixin;
 
 /**
  * The base of {@code freno wait} and {@code freno run}, which block until a check returns HTTP 200. The reason for
- * waiting is printed whenever it changes.
+ * waiting is printed whenever it changes. Waiting for a turn is normal, and prints nothing.
  */
 abstract class ThrottleWaitingCommand extends NodeCommand {
     /** The longest {@code wait} parameter of a single long-polling check. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
+    /** The first request is short, so that the user soon reads why the store refuses writes. */
+    private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
+
+    /** Prevents a busy loop if a node answers {@code NO_TURN} without waiting. */
+    private static final long NO_TURN_PAUSE_MILLIS = 50;
 
     private static final long LEAST_PAUSE_MILLIS = 500;
     private static final List<String> WRONG_NAME = List.of("NO_SUCH_STORE", "NO_APP");
@@ -41,10 +47,27 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     /** Whether the check failed for a reason that waiting cannot fix, such as a wrong store name or login. */
     private boolean isPermanentFailure;
 
-    /** Sends one check, and returns the exit code that corresponds to the answer. */
-    final int sendCheck(NodeClient node, Duration wait) {
+    /** Whether the last answer was {@code NO_TURN}: the store allows writes, but other workers go first. */
+    private boolean lacksTurn;
+
+    /** The worker whose turn this command has received and not ended; otherwise null. */
+    private @Nullable String turnHolder;
+
+    /** Sends a check that neither waits nor takes a turn, and returns the exit code that corresponds to the answer. */
+    final int sendPlainCheck(NodeClient node) {
+        return sendCheck(node, null, Duration.ZERO);
+    }
+
+    final void endTurn(NodeClient node) {
+        if (turnHolder != null) {
+            job.endTurn(node, turnHolder);
+            turnHolder = null;
+        }
+    }
+
+    private int sendCheck(NodeClient node, @Nullable String worker, Duration wait) {
         try {
-            NodeResponse answer = job.sendRequest(node, "/check", wait);
+            NodeResponse answer = job.sendRequest(node, "/check", worker, wait);
             CheckResponse check = CheckResponse.fromJson(answer.fields());
             String reason = DisplayFormat.nullToEmpty(check.reason());
             if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
@@ -55,6 +78,13 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
             wasCheckAccepted |= answer.isOk()
                     || (!isWrong && answer.status() != HttpURLConnection.HTTP_NOT_FOUND && check.reason() != null);
             isPermanentFailure = isWrong && !wasCheckAccepted;
+            lacksTurn = reason.equals("NO_TURN");
+            if (lacksTurn) {
+                return EXIT_FAILED;
+            }
+            if (answer.isOk() && answer.fields().hasField("TurnReuseMillis")) {
+                turnHolder = worker;
+            }
             printIfReasonChanged(
                     answer.isOk() ? "" : reason + check.message(),
                     check.reason() != null
@@ -63,6 +93,7 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
             return exitCodeFor(answer);
         } catch (NoAnswerException e) {
             isPermanentFailure = false;
+            lacksTurn = false;
             printIfReasonChanged("no answer", e.getMessage() + ".");
             return EXIT_NO_ANSWER;
         }
@@ -76,23 +107,29 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     }
 
     /**
-     * Repeats the check until the job may write or the limit expires (null: no limit). Returns the exit code for the
+     * Asks for a turn until the worker may write or the limit expires (null: no limit). Returns the exit code for the
      * last answer.
      */
-    final int awaitPermission(NodeClient node, @Nullable Duration limit) throws InterruptedException {
+    final int awaitPermission(NodeClient node, String worker, @Nullable Duration limit) throws InterruptedException {
+        if (limit != null && limit.isZero()) {
+            return sendPlainCheck(node);
+        }
         long end = System.nanoTime() + (limit == null ? Long.MAX_VALUE / 2 : limit.toNanos());
-        int outcome = sendCheck(node, Duration.ZERO);
+        int outcome = sendCheck(node, worker, limit != null && limit.compareTo(FIRST_WAIT) < 0 ? limit : FIRST_WAIT);
         while (outcome != EXIT_OK && !isPermanentFailure) {
             long sentNanos = System.nanoTime();
             if (end - sentNanos <= 0) {
-                return outcome;
+                // The lack of a turn alone must not fail the job.
+                return lacksTurn ? sendPlainCheck(node) : outcome;
             }
             Duration wait = Duration.ofNanos(Math.min(end - sentNanos, MAX_WAIT.toNanos()));
-            outcome = sendCheck(node, wait);
+            outcome = sendCheck(node, worker, wait);
             if (outcome != EXIT_OK && System.nanoTime() - sentNanos < wait.toNanos()) {
                 // The request returned early, or no node answered. Pause for a random time, so that jobs do not retry
                 // together.
-                long pause = ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, 2 * LEAST_PAUSE_MILLIS);
+                long pause = lacksTurn
+                        ? NO_TURN_PAUSE_MILLIS
+                        : ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, 2 * LEAST_PAUSE_MILLIS);
                 long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
                 TimeUnit.MILLISECONDS.sleep(Math.clamp(left, 0, pause));
             }

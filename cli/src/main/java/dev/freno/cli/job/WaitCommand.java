@@ -27,6 +27,6 @@ public final class WaitCommand extends ThrottleWaitingCommand {
 
     @Override
     protected int run(NodeClient node) throws InterruptedException {
-        return awaitPermission(node, limit);
+        return awaitPermission(node, WorkerIds.ofCallingProcess(), limit);
     }
 }

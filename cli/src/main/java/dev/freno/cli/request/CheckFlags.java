@@ -39,15 +39,28 @@ public final class CheckFlags {
      * @param wait how long the node may hold the request until the app may write
      */
     public NodeResponse sendRequest(NodeClient node, String path, Duration wait) throws NoAnswerException {
+        return sendRequest(node, path, null, wait);
+    }
+
+    /** Sends the request, and asks for a turn if {@code worker} is not null. */
+    public NodeResponse sendRequest(NodeClient node, String path, @Nullable String worker, Duration wait)
+            throws NoAnswerException {
         if (resolvedStore == null) {
             resolvedStore = new StoreArgument(store);
         }
         return resolvedStore.sendRequest(
                 node,
                 name -> buildRequest(path, app, name)
+                        .withParameter("worker", worker)
                         .withParameter("p", low ? "low" : null)
                         .withParameter("wait", wait.isZero() ? null : wait.toMillis() + "ms"),
                 wait);
+    }
+
+    /** Ends a worker's turn early. A failure is ignored, because the turn also expires by itself. */
+    public void endTurn(NodeClient node, String worker) {
+        String name = resolvedStore == null ? store : resolvedStore.name();
+        node.sendNotice(buildRequest("/check", app, name).withParameter("worker", worker) + "&done");
     }
 
     /** Builds the request {@code path/app/type/store}. A store name without a type is taken as a MySQL store. */

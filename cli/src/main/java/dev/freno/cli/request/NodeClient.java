@@ -33,6 +33,7 @@ public final class NodeClient {
     /** The timeout for checks. It is short, because a running job keeps writing while its check is unanswered. */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Duration NOTICE_TIMEOUT = Duration.ofMillis(500);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final int MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
@@ -157,6 +158,17 @@ public final class NodeClient {
                 return new NodeResponse(status, text, fields);
             }
         });
+    }
+
+    /** Sends a GET request to the current node with a short timeout, and ignores the outcome. */
+    void sendNotice(String target) {
+        try {
+            connect(baseUrls.get(currentIndex), "GET", target, NOTICE_TIMEOUT)
+                    .getInputStream()
+                    .close();
+        } catch (IOException ignored) {
+            // The sender does not depend on the notice.
+        }
     }
 
     public static Duration requestTimeout(String target, Duration wait) {

@@ -35,7 +35,7 @@ class JsonResultPageTest {
             | `HeldBy` | string or `null` | the reason of the longest wait for permission, in words |
             | `SlowedBy` | object | the parts of `SlowedSeconds`, in the next six fields |
             | `Load` | number | pauses that gave way to the application on the primary |
-            | `NearLimit` | number | pauses because the lag, retained WAL or `--max-busy` was close to its limit |
+            | `NearLimit` | number | waits for a turn, and pauses because the lag, retained WAL or `--max-busy` was close to its limit |
             | `MaxRate` | number | pauses for `--max-rate` |
             | `Gentle` | number | pauses for `--gentle` |
             | `Vacuum` | number | the time that `--vacuum` took |

@@ -7,6 +7,7 @@ import dev.freno.cli.CommandNode.ExitCodeAndOutput;
 import dev.freno.cli.ConnectionCountingFreno;
 import dev.freno.cli.FakeFreno;
 import dev.freno.cli.request.NodeClient;
+import dev.freno.lab.Eventually;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -70,6 +71,42 @@ class ThrottleWaitingCommandTest {
         try (ConnectionCountingFreno balancer = ConnectionCountingFreno.withLeaderlessFirstNode()) {
             assertThat(run("wait", "fine", balancer.url(), "--for", "1m").exitCode())
                     .isZero();
+        }
+    }
+
+    @Test
+    void waitCommandsOfOneCallingProcessAreOneWorker() throws IOException {
+        try (ConnectionCountingFreno node = ConnectionCountingFreno.keepingConnections()) {
+            assertThat(run("wait", "turns", node.url()).exitCode()).isZero();
+            assertThat(run("wait", "turns", node.url()).exitCode()).isZero();
+
+            String worker = node.receivedChecks().getFirst().worker();
+            assertThat(worker).matches("[A-Za-z0-9._:-]{1,64}");
+            assertThat(node.receivedChecks()).allMatch(check -> check.path().contains("?worker=" + worker + "&wait="));
+        }
+    }
+
+    @Test
+    void waitCommandFollowsAPlainCheckIfItGetsNoTurnInTime() throws IOException {
+        try (ConnectionCountingFreno node = ConnectionCountingFreno.keepingConnections()) {
+            ExitCodeAndOutput waited = run("wait", "crowded", node.url(), "--for", "1s");
+
+            assertThat(waited.exitCode()).isZero();
+            assertThat(waited.err()).doesNotContain("must wait");
+            assertThat(node.receivedChecks()).hasSizeBetween(2, 50);
+            assertThat(node.receivedChecks().getLast().worker()).isEmpty();
+        }
+    }
+
+    @Test
+    void runCommandEndsItsTurnEvenIfTheCommandCannotRun() throws IOException {
+        try (ConnectionCountingFreno node = ConnectionCountingFreno.keepingConnections()) {
+            run("run", "turns", node.url(), "no-such-command");
+
+            String end = "?worker=" + node.receivedChecks().getFirst().worker() + "&done";
+            Eventually.eventually(
+                    "the turn ends",
+                    () -> node.receivedChecks().getLast().path().endsWith(end));
         }
     }
 

@@ -10,6 +10,7 @@ package Freno;
 # FRENO_APP            the name to ask with, by default pt-archiver
 # FRENO_TOKEN          the token, if freno wants a login
 # FRENO_LONGEST_WAIT   ends pt-archiver when a wait takes longer, in seconds
+# FRENO_PRIORITY       "low" lets other apps go first
 #
 # No transaction is open while it waits, and pt-archiver acts on no row that was read before a wait. No answer means wait.
 
@@ -20,15 +21,23 @@ use DBI ();
 use HTTP::Tiny;
 use JSON::PP    ();
 use List::Util  qw(min);
+use POSIX       qw(ceil);
 use Time::HiRes qw(sleep clock_gettime CLOCK_MONOTONIC);
 
 our $VERSION = '1.5.0';
 
-# Small chunks and transactions share an answer for this long.
+# The transactions of a chunk share an answer for this long. Where freno gives no turns, small chunks do so, too.
 use constant SECONDS_VALID => 0.1;
 
 use constant SECONDS_TO_ANSWER    => 2;
 use constant SECONDS_PER_QUESTION => 3;
+use constant SECONDS_TO_END_TURN  => 0.5;
+
+# Prevents a busy loop if a node answers NO_TURN without waiting.
+use constant SECONDS_BETWEEN_TURN_REQUESTS => 0.05;
+
+# Process ids repeat across hosts and containers.
+my $PROCESS_TOKEN = sprintf '%08x%08x', rand 2**32, time;
 
 # Reads the environment. Other tools can ask with this, too: see osc.pm.
 sub for_app {
@@ -51,7 +60,7 @@ sub for_app {
     return bless {
         app    => $app,
         nodes  => [ map { s{/+$}{}r } @nodes ],
-        stores => \@stores,
+        stores => [ sort @stores ],               # tools that took turns in different orders could block each other
         http   => HTTP::Tiny->new(
             agent           => "freno-client/$VERSION ",
             default_headers => \%headers,
@@ -61,9 +70,11 @@ sub for_app {
             https_proxy     => undef,
             verify_SSL      => 1,
         ),
-        understood  => {},
-        told        => '',
-        valid_until => 0,
+        understood     => {},
+        told           => '',
+        valid_until    => 0,
+        reusable_until => 0,
+        turns          => {},    # by store: until when the next chunk can reuse the turn that the tool holds
     }, $class;
 }
 
@@ -94,7 +105,7 @@ sub _before_select {
     my ($self) = @_;
     my ( $dbh, $options ) = @$self{qw(source options)};
     $options->set( 'sleep-coef', $self->{sleep_coef} );
-    if ( _now() >= $self->{valid_until} && !$self->{rolled_back} ) {
+    if ( _now() >= $self->{reusable_until} && !$self->{rolled_back} ) {
         if ( $self->{in_transaction} ) {
             pt_archiver::commit( $options, 1 );    # at the destination first, then here
         }
@@ -107,7 +118,8 @@ sub _before_select {
 
         # The time of a SELECT would include the wait, and pt-archiver would pause for a multiple of it.
         $options->set( 'sleep-coef', undef ) if $self->wait_for_permission;
-        $self->{valid_until} = _now() + SECONDS_VALID;
+        $self->{valid_until}    = _now() + SECONDS_VALID;
+        $self->{reusable_until} = min( $self->{valid_until}, values %{ $self->{turns} } );
     }
     $self->{rolled_back}    = 0;
     $self->{is_first_row}   = 1;
@@ -132,27 +144,68 @@ sub _before_row {
     return;
 }
 
-# Returns when all stores accept writes: whether that took long.
+# Returns when the tool may write its next chunk to all stores: whether that took long.
 sub wait_for_permission {
     my ($self) = @_;
     my $most   = $ENV{FRENO_LONGEST_WAIT} // '';
-    my $end    = _now() + ( $most eq '' ? 'inf' : $most );
-    my $waited = 0;
-    while ( my $refusal = $self->refusal ) {
+    my $began  = _now();
+    my $end    = $began + ( $most eq '' ? 'inf' : $most );
+
+    # The request to the first store ends the turn there. A turn on another store would block others during that wait.
+    delete $self->{turns}{ $self->{stores}[0] };
+    $self->end_turns;
+    my $is_first = 1;
+    while (1) {
         my $asked = _now();
-        if ( $asked >= $end ) {
+        my $wait  = min( SECONDS_PER_QUESTION, $end - $asked );
+
+        # The last check is a plain one: the lack of a turn alone must not end the tool.
+        my $refusal = $wait > 0 ? $self->_take_turns($wait) : $self->refusal;
+        last unless $refusal;
+        my $lacks_turn = ( $refusal->{Reason} || '' ) eq 'NO_TURN';
+        $self->end_turns unless $lacks_turn;
+        if ( $wait <= 0 ) {
             $self->_tell($refusal);
             die "freno: $self->{app} gives up after $ENV{FRENO_LONGEST_WAIT} s\n";
         }
-        $waited  = 1;
-        $refusal = $self->_ask( $refusal->{store}, min( SECONDS_PER_QUESTION, $end - $asked ) );
         _keep_connections();
-        next if $refusal->{status} == 200 || _now() >= $end;
-        $self->_tell($refusal);
-        sleep 1 if _now() < $asked + 1;    # freno answers at once
+
+        # A first refusal that comes early is retried at once, perhaps on the next node.
+        if ( !$is_first || _now() >= $asked + $wait ) {
+            $self->_tell($refusal) unless $lacks_turn;
+            my $pause = min( $asked + ( $lacks_turn ? SECONDS_BETWEEN_TURN_REQUESTS : 1 ), $end ) - _now();
+            sleep $pause if $pause > 0;    # freno answers at once
+        }
+        $is_first = 0;
     }
     $self->_tell;
-    return $waited;
+    return !$is_first || _now() > $began + SECONDS_VALID;
+}
+
+# Asks for a turn on each store where the tool holds none yet, and returns the first refusal.
+sub _take_turns {
+    my ( $self, $wait ) = @_;
+    my %allowed_at;
+    for my $store ( grep { !$self->{turns}{$_} } @{ $self->{stores} } ) {
+        my $answer = $self->_ask( $store, $wait );
+        return $answer if $answer->{status} != 200;
+        $allowed_at{$store} = _now();
+        $self->{turns}{$store} = _now() + $answer->{TurnReuseMillis} / 1000 if defined $answer->{TurnReuseMillis};
+    }
+
+    # A store can fall behind while the tool waits for the next store.
+    return $self->_first_refusal( grep { _now() > ( $allowed_at{$_} // 0 ) + SECONDS_VALID } @{ $self->{stores} } );
+}
+
+# Ends the turns that the tool holds, so that other workers need not wait for them. Never fails.
+sub end_turns {
+    my ($self) = @_;
+    $self->{http}->timeout(SECONDS_TO_END_TURN);
+    for my $store ( keys %{ $self->{turns} } ) {
+        $self->{http}->get( $self->{nodes}[0] . $self->_check_path($store) . "?worker=$PROCESS_TOKEN-$$&done" );
+    }
+    $self->{turns} = {};
+    return;
 }
 
 # A server closes connections that are idle for long. If one is lost, the tool itself notices when it uses it.
@@ -164,23 +217,33 @@ sub _keep_connections {
     return;
 }
 
-# Asks once about each store, and returns the first refusal.
+# Asks once about each store, without taking a turn, and returns the first refusal.
 sub refusal {
     my ($self) = @_;
-    for my $store ( @{ $self->{stores} } ) {
+    return $self->_first_refusal( @{ $self->{stores} } );
+}
+
+sub _first_refusal {
+    my ( $self, @stores ) = @_;
+    for my $store (@stores) {
         my $answer = $self->_ask( $store, 0 );
         return $answer if $answer->{status} != 200;
     }
     return;
 }
 
-# A question that is wrong from the start ends the tool; later on it can be fixed.
+sub _check_path {
+    my ( $self, $store ) = @_;
+    my @names = ( $self->{app}, $store =~ m{/} ? split m{/}, $store : ( 'mysql', $store ) );
+    return join '/', '/check', map { s/([^A-Za-z0-9_.~:-])/sprintf '%%%02X', ord $1/ger } @names;
+}
+
+# With a wait, asks for a turn. A question that is wrong from the start ends the tool; later on it can be fixed.
 sub _ask {
     my ( $self, $store, $wait ) = @_;
-    my @names  = ( $self->{app}, $store =~ m{/} ? split m{/}, $store : ( 'mysql', $store ) );
-    my $check  = join '/', '/check', map { s/([^A-Za-z0-9_.~:-])/sprintf '%%%02X', ord $1/ger } @names;
-    my $query  = $wait ? sprintf '?wait=%dms', 1000 * $wait : '';
-    my $answer = $self->_get( $check . $query, $wait );
+    my @query = $wait ? ( "worker=$PROCESS_TOKEN-$$", sprintf 'wait=%dms', ceil( 1000 * $wait ) ) : ();
+    push @query, 'p=low' if ( $ENV{FRENO_PRIORITY} || '' ) eq 'low';
+    my $answer = $self->_get( $self->_check_path($store) . ( @query ? '?' . join '&', @query : '' ), $wait );
     my $status = $answer->{status};
     $answer->{store} = $store;
     if ( $status =~ /^40[013]$/ || ( $answer->{Reason} || '' ) =~ /^NO_(SUCH_STORE|APP)$/ ) {
@@ -264,6 +327,6 @@ sub before_delete      { }
 sub before_bulk_delete { }
 sub custom_sth         { return }
 sub custom_sth_bulk    { return }
-sub after_finish       { }
+sub after_finish       { return shift->end_turns }
 
 1;

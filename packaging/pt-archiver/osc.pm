@@ -38,4 +38,9 @@ sub before_copy_rows {
     exit 1;
 }
 
+sub after_copy_rows {
+    my ($self) = @_;
+    return $self->{freno}->end_turns;
+}
+
 1;

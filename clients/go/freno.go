@@ -15,6 +15,7 @@ package freno
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -38,12 +40,36 @@ const (
 	timeToAnswer    = 2 * time.Second
 	timePerQuestion = 3 * time.Second
 	mostBytes       = 1 << 20
+
+	timeToEndTurn = 500 * time.Millisecond
+	// Prevents a busy loop if a node answers NO_TURN without waiting.
+	timeBetweenTurnRequests = 50 * time.Millisecond
+	// Calls of Turn that follow each other this closely are a loop over rows.
+	timeBetweenRows = 5 * time.Millisecond
+	// The end of a goroutine cannot be observed, so a Permission forgets all turns when it has seen this many workers.
+	// A forgotten turn ends when its worker asks again, or expires on the node.
+	mostWorkers = 10000
 )
+
+// Process ids repeat across hosts and containers.
+var processToken = func() string {
+	token := make([]byte, 8)
+	if _, err := rand.Read(token); err != nil {
+		return fmt.Sprintf("%x", time.Now().UnixNano())
+	}
+	return fmt.Sprintf("%x", token)
+}()
+
+// currentWorker names the calling goroutine, whose number Go shows only in a stack trace: "goroutine 18 [running]".
+func currentWorker() string {
+	trace := make([]byte, 32)
+	return processToken + "-" + strings.Fields(string(trace[:runtime.Stack(trace, false)]))[1]
+}
 
 // Goes to freno directly, and follows no redirects.
 var client = http.Client{
 	Transport: &http.Transport{
-		DialContext: dial, ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute, MaxIdleConnsPerHost: 100,
+		DialContext: dial, ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute, MaxIdleConnsPerHost: 1000,
 	},
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
@@ -67,17 +93,30 @@ func dial(ctx context.Context, network, address string) (connection net.Conn, er
 	return nil, err
 }
 
-// Permission asks whether an app may write to a store. Goroutines can share it.
+// Permission asks whether an app may write to a store. Goroutines can share it. Each goroutine is a worker that
+// takes its own turns.
 type Permission struct {
-	app, store string
-	check      string
-	wrong      error // what is wrong with the names
+	app, store  string
+	check       string
+	wrong       error // what is wrong with the names
+	lowPriority bool
 
-	mutex      sync.Mutex
-	validUntil time.Time
-	nodes      []string
-	understood bool
-	told       string
+	mutex       sync.Mutex
+	validUntil  time.Time
+	nodes       []string
+	understood  bool
+	told        string
+	turns       map[string]turn // by worker
+	getsNoTurns bool            // true while freno answers a request for a turn with a plain permission
+}
+
+type turn struct {
+	isHeld                    bool
+	reusableUntil, chunkEnded time.Time
+}
+
+func (t turn) isReusable() bool {
+	return t.isHeld && time.Now().Before(t.reusableUntil)
 }
 
 type answer struct {
@@ -86,6 +125,7 @@ type answer struct {
 	SuggestedStore                          string
 	Value, Threshold, AgeMillis, Load       float64
 	Dependencies                            []answer
+	TurnReuseMillis                         *int
 
 	status     int // 0 if freno said nothing
 	retryAfter time.Duration
@@ -122,33 +162,129 @@ func NewPermission(app, store string) *Permission {
 	return p
 }
 
-// Wait returns nil when the app may write, and an error if waiting does not help, or the context is done. Call it outside
-// of transactions: they would keep their locks meanwhile.
-func (p *Permission) Wait(ctx context.Context) error {
-	refusal, err := p.ask(ctx, 0)
-	for refusal != nil && err == nil {
-		why := p.sentence(refusal)
-		pause := time.After(time.Second) // a question a second, where freno answers at once
-		if refusal, err = p.ask(ctx, timePerQuestion); err != nil {
-			return err
-		}
-		if refusal != nil && ctx.Err() != nil {
-			return fmt.Errorf("%s: %w", why, ctx.Err())
-		}
-		p.tell(refusal)
-		if refusal != nil {
-			select {
-			case <-pause:
-			case <-ctx.Done():
-			}
-		}
-	}
-	return err
+// WithLowPriority returns a Permission that lets other apps go first.
+func (p *Permission) WithLowPriority() *Permission {
+	low := NewPermission(p.app, p.store)
+	low.lowPriority = true
+	return low
 }
 
-// RetryAfter does not wait. It is 0 if the app may write now, else the time after which to ask again.
+// Wait ends the goroutine's previous turn. It returns nil when the goroutine may write its next chunk, and an error if
+// waiting does not help, or the context is done. Call it outside of transactions: they would keep their locks meanwhile.
+//
+// The lack of a turn alone must not fail a job, and the context's deadline may also limit the chunk. So after half of
+// the time until the deadline, Wait needs no turn any more, and only waits until the store allows writes.
+func (p *Permission) Wait(ctx context.Context) error {
+	return p.wait(ctx, currentWorker())
+}
+
+func (p *Permission) wait(ctx context.Context, worker string) error {
+	if p.turnOf(worker).isReusable() && ctx.Err() == nil {
+		return nil
+	}
+	deadline, hasDeadline := ctx.Deadline()
+	halfway := time.Now().Add(time.Until(deadline) / 2)
+	why := p.app + " waits for its turn on " + p.store
+	for isFirst := true; ; isFirst = false {
+		asked, wait := time.Now(), timePerQuestion
+		if left := halfway.Sub(asked).Truncate(time.Millisecond); hasDeadline && left <= 0 {
+			worker = ""
+		} else if hasDeadline && left < wait {
+			wait = left
+		}
+		refusal, err := p.ask(ctx, worker, wait)
+		switch {
+		case err != nil:
+			return err
+		case refusal == nil:
+			if !isFirst {
+				p.tell(nil)
+			}
+			return nil
+		case ctx.Err() != nil:
+			return fmt.Errorf("%s: %w", why, ctx.Err())
+		case refusal.Reason == "NO_TURN":
+			if time.Since(asked) < wait {
+				sleepUntil(ctx, asked.Add(timeBetweenTurnRequests))
+			}
+		case isFirst && time.Since(asked) < timePerQuestion: // retry at once, perhaps on the next node
+			why = p.sentence(refusal)
+		default:
+			why = p.sentence(refusal)
+			p.tell(refusal)
+			sleepUntil(ctx, asked.Add(time.Second)) // a question a second, where freno answers at once
+		}
+	}
+}
+
+func sleepUntil(ctx context.Context, end time.Time) {
+	select {
+	case <-time.After(time.Until(end)):
+	case <-ctx.Done():
+	}
+}
+
+// Turn waits like Wait, runs the chunk, and ends the turn. A tight loop of short chunks shares one turn.
+func (p *Permission) Turn(ctx context.Context, chunk func() error) error {
+	worker := currentWorker()
+	isLoop := time.Since(p.turnOf(worker).chunkEnded) < timeBetweenRows
+	if err := p.wait(ctx, worker); err != nil {
+		return err
+	}
+	defer func() {
+		if !isLoop || !p.turnOf(worker).isReusable() {
+			p.endTurn(worker)
+		}
+		latest := p.turnOf(worker)
+		latest.chunkEnded = time.Now()
+		p.recordTurn(worker, latest)
+	}()
+	return chunk()
+}
+
+// EndTurn ends the goroutine's turn, if it holds one, so that other workers need not wait for it.
+func (p *Permission) EndTurn() {
+	p.endTurn(currentWorker())
+}
+
+func (p *Permission) endTurn(worker string) {
+	p.mutex.Lock()
+	node, isHeld := p.nodes[0], p.turns[worker].isHeld
+	delete(p.turns, worker)
+	p.mutex.Unlock()
+	if !isHeld {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), timeToEndTurn)
+	defer cancel()
+	target := strings.TrimRight(node, "/") + p.check + "?worker=" + worker + "&done"
+	if request, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil); err == nil {
+		get(request)
+	}
+}
+
+func (p *Permission) turnOf(worker string) turn {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return p.turns[worker]
+}
+
+func (p *Permission) recordTurn(worker string, latest turn) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	p.recordTurnLocked(worker, latest)
+}
+
+func (p *Permission) recordTurnLocked(worker string, latest turn) {
+	if p.turns == nil || len(p.turns) >= mostWorkers {
+		p.turns = map[string]turn{}
+	}
+	p.turns[worker] = latest
+}
+
+// RetryAfter neither waits nor takes a turn. It is 0 if the app may write now, else the time after which to ask again.
 func (p *Permission) RetryAfter(ctx context.Context) (time.Duration, error) {
-	refusal, err := p.ask(ctx, 0)
+	refusal, err := p.ask(ctx, "", 0)
 	if err != nil {
 		return timePerQuestion, err
 	}
@@ -163,25 +299,24 @@ func (p *Permission) RetryAfter(ctx context.Context) (time.Duration, error) {
 	}
 }
 
-// ask returns nil if the app may write. A question that is wrong from the start is an error; later on it can be mended.
-func (p *Permission) ask(ctx context.Context, wait time.Duration) (*answer, error) {
+// ask returns nil if the app may write, and asks for a turn unless worker is empty. A question that is wrong from the
+// start is an error; later on it can be mended.
+func (p *Permission) ask(ctx context.Context, worker string, wait time.Duration) (*answer, error) {
 	if p.wrong != nil {
 		return nil, p.wrong
 	}
 	asked := time.Now()
 	p.mutex.Lock()
 	node := p.nodes[0]
-	isValid := asked.Before(p.validUntil)
+	isValid := asked.Before(p.validUntil) && (worker == "" || p.getsNoTurns)
+	delete(p.turns, worker)
 	p.mutex.Unlock()
 	if isValid && ctx.Err() == nil {
 		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeToAnswer+wait)
 	defer cancel()
-	target := strings.TrimRight(node, "/") + p.check
-	if wait > 0 {
-		target += fmt.Sprintf("?wait=%dms", wait.Milliseconds())
-	}
+	target := strings.TrimRight(node, "/") + p.check + p.query(worker, wait)
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil)
 	if err != nil || !strings.HasPrefix(request.URL.Scheme, "http") || request.URL.Host == "" {
 		shown := node[strings.LastIndex(node, "@")+1:]
@@ -208,11 +343,33 @@ func (p *Permission) ask(ctx context.Context, wait time.Duration) (*answer, erro
 	case said.status == http.StatusOK || said.Reason != "": // without one, it may not have looked at the login
 		p.understood = true
 	}
-	if said.status == http.StatusOK {
-		p.validUntil = asked.Add(said.valid())
-		return nil, nil
+	if said.status != http.StatusOK {
+		return said, nil
 	}
-	return said, nil
+	if worker != "" {
+		p.getsNoTurns = said.TurnReuseMillis == nil
+	}
+	if said.TurnReuseMillis == nil {
+		p.validUntil = asked.Add(said.valid())
+	} else {
+		reuse := time.Duration(*said.TurnReuseMillis) * time.Millisecond
+		p.recordTurnLocked(worker, turn{isHeld: true, reusableUntil: time.Now().Add(reuse)})
+	}
+	return nil, nil
+}
+
+func (p *Permission) query(worker string, wait time.Duration) string {
+	query := ""
+	if worker != "" {
+		query += "&worker=" + worker
+	}
+	if wait > 0 {
+		query += fmt.Sprintf("&wait=%dms", wait.Milliseconds())
+	}
+	if p.lowPriority {
+		query += "&p=low"
+	}
+	return strings.Replace(query, "&", "?", 1)
 }
 
 // tell says why the app waits, once for each reason, and that it goes on.

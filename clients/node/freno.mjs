@@ -11,6 +11,8 @@
  * FRENO_TOKEN is for nodes that want a login.
  */
 
+import { AsyncLocalStorage } from "node:async_hooks";
+import { randomUUID } from "node:crypto";
 import http from "node:http";
 import https from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -19,6 +21,9 @@ export const VERSION = "1.5.0";
 
 const MILLIS_TO_ANSWER = 2000;
 const MILLIS_PER_QUESTION = 3000;
+const MILLIS_TO_END_TURN = 500;
+const MILLIS_BETWEEN_TURN_REQUESTS = 50; // prevents a busy loop if a node answers NO_TURN without waiting
+const MILLIS_BETWEEN_ROWS = 5; // blocks that follow each other this closely are a loop over rows
 const WRONG_REQUEST = [400, 401, 403];
 
 // They go to freno directly, and try all addresses of a name. Node.js 18 does not do that unless asked: localhost may be ::1 first.
@@ -26,12 +31,18 @@ const CONNECTING = { autoSelectFamily: true, keepAlive: true, timeout: 5000 };
 const HTTP = new http.Agent(CONNECTING);
 const HTTPS = new https.Agent(CONNECTING);
 
+/** @type {AsyncLocalStorage<Map<string, Claim>>} The current task's latest claim on a worker, by store. */
+const CLAIMS = new AsyncLocalStorage();
+
 /** The app must not write, and waiting does not help, or has taken long enough. */
 export class NotPermittedError extends Error {
   name = "NotPermittedError";
 }
 
-/** Asks whether an app may write to a store, such as main1, which is short for mysql/main1, or postgresql/orders. */
+/**
+ * Asks whether an app may write to a store, such as main1, which is short for mysql/main1, or postgresql/orders.
+ * Async tasks can share it. Each task is a worker that takes its own turns.
+ */
 export class Permission {
   #app;
   #store;
@@ -39,15 +50,18 @@ export class Permission {
   #check;
   #nodes;
   #validUntil = -Infinity;
+  #priority;
+  #getsTurns = true; // false while freno answers a request for a turn with a plain permission
   #understood = false;
   #told = "";
 
   /**
    * @param {string} app
    * @param {string} store
-   * @param {{ longestWait?: number }} [options] after longestWait, in seconds, wait() throws a NotPermittedError
+   * @param {{ longestWait?: number, lowPriority?: boolean }} [options] after longestWait, in seconds, wait() throws a
+   *   NotPermittedError. With lowPriority, other apps go first
    */
-  constructor(app, store, { longestWait = Infinity } = {}) {
+  constructor(app, store, { longestWait = Infinity, lowPriority = false } = {}) {
     const names = store.includes("/") ? store.split("/") : ["mysql", store];
     if (!app || !store) {
       throw new TypeError("freno: an app and a store need a name");
@@ -61,47 +75,150 @@ export class Permission {
     this.#app = app;
     this.#store = store;
     this.#longestWait = longestWait * 1000;
+    this.#priority = lowPriority ? ["p=low"] : [];
     this.#check = ["/check", ...[app, ...names].map(encodeURIComponent)].join("/");
     const urls = (process.env.FRENO_URL ?? "").split(",").filter((url) => url.trim());
     this.#nodes = (urls.length ? urls : ["http://localhost:9777"]).map(node);
   }
 
-  /** Resolves when the app may write. Await it outside of transactions: they would keep their locks meanwhile. */
+  /**
+   * Ends this task's previous turn, and resolves when the task may write its next chunk. Await it outside of
+   * transactions: they would keep their locks meanwhile.
+   */
   async wait() {
-    const end = performance.now() + this.#longestWait;
-    let refusal = await this.#ask(0);
-    while (refusal) {
-      const asked = performance.now();
-      if (asked >= end) {
-        throw new NotPermittedError(this.#sentence(refusal));
-      }
-      refusal = await this.#ask(Math.ceil(Math.min(MILLIS_PER_QUESTION, end - asked)));
-      this.#tell(refusal);
-      if (refusal) {
-        // A question a second, where freno answers at once.
-        await sleep(Math.max(0, Math.min(asked + 1000, end) - performance.now()));
-      }
+    const claim = claimWorker(this.#store);
+    try {
+      await this.#awaitTurn(claim.worker);
+    } finally {
+      claim.isFree = true;
     }
   }
 
-  /** Does not wait. Resolves to null if the app may write now, else to the seconds after which to ask again. */
+  /**
+   * Waits, runs the chunk, ends the turn, and resolves to the chunk's result. A tight loop of short chunks shares one turn.
+   *
+   * @template T
+   * @param {() => T | Promise<T>} chunk
+   * @returns {Promise<T>}
+   */
+  async turn(chunk) {
+    const claim = claimWorker(this.#store);
+    const { worker } = claim;
+    const isLoop = performance.now() - worker.blockEnded < MILLIS_BETWEEN_ROWS;
+    try {
+      await this.#awaitTurn(worker);
+      // A wait inside the chunk continues this worker, instead of waiting for the end of its turn.
+      return await CLAIMS.run(claimsWith(this.#store, { worker, isFree: true }), chunk);
+    } finally {
+      if (!isLoop || !this.#mayReuseTurn(worker)) {
+        await this.#endTurn(worker);
+      }
+      worker.blockEnded = performance.now();
+      claim.isFree = true;
+    }
+  }
+
+  /** Ends this task's turn, if it holds one, so that other workers need not wait for it. Never rejects. */
+  async endTurn() {
+    const claim = CLAIMS.getStore()?.get(this.#store);
+    if (claim?.isFree) {
+      await this.#endTurn(claim.worker);
+    }
+  }
+
+  /** Neither waits nor takes a turn. Null if the app may write now, else the seconds after which to ask again. */
   async retryAfter() {
-    const refusal = await this.#ask(0);
+    const refusal = await this.#checkPlainly();
     this.#tell(refusal);
     return refusal && (Number.parseInt(refusal.retryAfter, 10) || MILLIS_PER_QUESTION / 1000);
   }
 
+  /** @param {Worker} worker */
+  #mayReuseTurn(worker) {
+    return worker.turnOf === this.#check && performance.now() < worker.reusableUntil;
+  }
+
+  /** @param {Worker} worker */
+  async #endTurn(worker) {
+    if (worker.turnOf === this.#check) {
+      worker.turnOf = "";
+      await get(this.#nodes[0], `${this.#check}?worker=${worker.id}&done`, MILLIS_TO_END_TURN);
+    }
+  }
+
+  /** @param {Worker} worker */
+  async #awaitTurn(worker) {
+    if (this.#mayReuseTurn(worker)) {
+      return;
+    }
+    const end = performance.now() + this.#longestWait;
+    let isFirst = true;
+    for (let asked = performance.now(); asked < end; asked = performance.now()) {
+      const wait = Math.ceil(Math.min(MILLIS_PER_QUESTION, end - asked));
+      const refusal = await this.#askForTurn(worker, wait);
+      if (!refusal) {
+        if (!isFirst) this.#tell(null);
+        return;
+      }
+      // A first refusal that comes early is retried at once, perhaps on the next node.
+      if (!isFirst || performance.now() - asked >= wait) {
+        const lacksTurn = refusal.body.Reason === "NO_TURN";
+        if (!lacksTurn) this.#tell(refusal);
+        const interval = lacksTurn ? MILLIS_BETWEEN_TURN_REQUESTS : 1000; // matters where freno answers at once
+        await sleep(Math.max(0, Math.min(asked + interval, end) - performance.now()));
+      }
+      isFirst = false;
+    }
+    const refusal = await this.#checkPlainly(); // the lack of a turn alone must not fail the job
+    if (refusal) {
+      throw new NotPermittedError(this.#sentence(refusal));
+    }
+    this.#tell(null);
+  }
+
   /**
-   * Null if the app may write. A question that is wrong from the start is an error; later on it can be mended.
+   * Null if the worker may write, else the refusal.
    *
+   * @param {Worker} worker
    * @param {number} wait in whole milliseconds
    */
-  async #ask(wait) {
-    const asked = performance.now();
-    if (asked < this.#validUntil) {
+  async #askForTurn(worker, wait) {
+    if (!this.#getsTurns && performance.now() < this.#validUntil) {
       return null;
     }
-    const target = this.#check + (wait ? `?wait=${wait}ms` : "");
+    worker.turnOf = "";
+    const answer = await this.#ask([`worker=${worker.id}`, `wait=${wait}ms`], wait);
+    if (answer.status !== 200) {
+      return answer;
+    }
+    const reuseMillis = answer.body.TurnReuseMillis;
+    this.#getsTurns = typeof reuseMillis === "number";
+    if (typeof reuseMillis === "number") {
+      worker.turnOf = this.#check;
+      worker.reusableUntil = performance.now() + reuseMillis;
+    }
+    return null;
+  }
+
+  /** Null if the app may write, else the refusal. */
+  async #checkPlainly() {
+    if (performance.now() < this.#validUntil) {
+      return null;
+    }
+    const answer = await this.#ask([], 0);
+    return answer.status === 200 ? null : answer;
+  }
+
+  /**
+   * Sends one check. A question that is wrong from the start is an error; later on it can be mended.
+   *
+   * @param {string[]} parameters
+   * @param {number} wait in whole milliseconds
+   */
+  async #ask(parameters, wait) {
+    const asked = performance.now();
+    const query = [...parameters, ...this.#priority].join("&");
+    const target = this.#check + (query && `?${query}`);
     const nodes = this.#nodes;
     const answer = await get(nodes[0], target, MILLIS_TO_ANSWER + wait);
     if (WRONG_REQUEST.includes(answer.status) || ["NO_SUCH_STORE", "NO_APP"].includes(answer.body.Reason ?? "")) {
@@ -115,11 +232,10 @@ export class Permission {
     } else if (answer.status === 200 || answer.body.Reason) {
       this.#understood = true; // without a reason, it may not have looked at the login
     }
-    if (answer.status !== 200) {
-      return answer;
+    if (answer.status === 200 && answer.body.TurnReuseMillis === undefined) {
+      this.#validUntil = asked + answer.millisValid;
     }
-    this.#validUntil = asked + answer.millisValid;
-    return null;
+    return answer;
   }
 
   /**
@@ -143,11 +259,41 @@ export class Permission {
 
 /**
  * @typedef {{ StatusCode?: number, Reason?: string, Message?: string, Host?: string, Rule?: string, RuleReason?: string,
- *   SuggestedStore?: string }} Reasons
+ *   SuggestedStore?: string, TurnReuseMillis?: number }} Reasons
  * @typedef {{ Value?: number, Threshold?: number, AgeMillis?: number, Load?: number, Dependencies?: Body[] }} Measured
  * @typedef {Reasons & Measured} Body
  * @typedef {{ status: number, retryAfter: string, body: Body, millisValid: number }} Answer
+ * @typedef {{ id: string, turnOf: string, reusableUntil: number, blockEnded: number }} Worker turnOf is the path of the
+ *   check that has given the worker its turn, or empty without a turn
+ * @typedef {{ worker: Worker, isFree: boolean }} Claim
  */
+
+/**
+ * Finds the worker of the current task. JavaScript has no task ids, so each wait leaves a claim in the async context.
+ * Only one later wait can take that claim over. A loop thus stays one worker, while tasks that inherit a claim that is
+ * still waiting, or was already taken over, become new workers. Call it before the first await.
+ *
+ * @param {string} store
+ * @returns {Claim}
+ */
+function claimWorker(store) {
+  const inherited = CLAIMS.getStore()?.get(store);
+  const worker = inherited?.isFree
+    ? inherited.worker
+    : { id: randomUUID(), turnOf: "", reusableUntil: -Infinity, blockEnded: -Infinity };
+  if (inherited) inherited.isFree = false;
+  const claim = { worker, isFree: false };
+  CLAIMS.enterWith(claimsWith(store, claim));
+  return claim;
+}
+
+/**
+ * @param {string} store
+ * @param {Claim} claim
+ */
+function claimsWith(store, claim) {
+  return new Map(CLAIMS.getStore()).set(store, claim);
+}
 
 /** @param {string} address */
 function node(address) {
@@ -203,7 +349,7 @@ function request(url, options) {
         const { socket, statusCode: status = 0, headers } = response;
         let text = "";
         for await (const part of response.setEncoding("utf8")) text += part;
-        if (status !== 200) {
+        if (status !== 200 && parse(text)?.Reason !== "NO_TURN") {
           socket.destroy(); // another node behind the same address may know
         }
         resolve({ status, headers, text });

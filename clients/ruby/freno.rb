@@ -3,6 +3,7 @@
 require "erb"
 require "json"
 require "net/http"
+require "securerandom"
 
 # Has a job ask freno before it writes. Copy this file: it needs Ruby 2.7 or later, and nothing else.
 #
@@ -21,18 +22,25 @@ module Freno
   class NotPermitted < StandardError; end
 
   # Asks whether an app may write to a store, such as main1, which is short for mysql/main1, or postgresql/orders.
-  # Threads can share it.
+  # Threads can share it. Each thread or fiber is a worker that takes its own turns.
   class Permission
     SECONDS_TO_ANSWER = 2
     SECONDS_PER_QUESTION = 3
+    SECONDS_TO_END_TURN = 0.5
+    SECONDS_BETWEEN_TURN_REQUESTS = 0.05 # prevents a busy loop if a node answers NO_TURN without waiting
+    SECONDS_BETWEEN_ROWS = 0.005 # blocks that follow each other this closely are a loop over rows
     WRONG_REQUEST = [400, 401, 403].freeze
     Answer = Struct.new(:status, :retry_after, :body, :seconds_valid)
+    # A worker has at most one turn on each store. A turn's check is nil once the turn has ended.
+    Worker = Struct.new(:pid, :id, :turns_by_store)
+    Turn = Struct.new(:check, :reusable_until, :block_ended)
     # Idle connections, by process: after a fork, a child must not use those of its parent.
     IDLE = Hash.new { |idle, key| idle[key] = [] }
-    private_constant :SECONDS_TO_ANSWER, :SECONDS_PER_QUESTION, :WRONG_REQUEST, :Answer, :IDLE
+    private_constant :SECONDS_TO_ANSWER, :SECONDS_PER_QUESTION, :SECONDS_TO_END_TURN, :SECONDS_BETWEEN_TURN_REQUESTS,
+                     :SECONDS_BETWEEN_ROWS, :WRONG_REQUEST, :Answer, :Worker, :Turn, :IDLE
 
-    # After longest_wait, in seconds, #wait raises NotPermitted.
-    def initialize(app, store, longest_wait: Float::INFINITY)
+    # After longest_wait, in seconds, #wait raises NotPermitted. With low_priority, other apps go first.
+    def initialize(app, store, longest_wait: Float::INFINITY, low_priority: false)
       names = store.include?("/") ? store.split("/", -1) : ["mysql", store]
       raise ArgumentError, "freno: an app and a store need a name" if app.empty? || store.empty?
       raise ArgumentError, "freno: an app's name has no slash: '#{app}'" if app.include?("/")
@@ -46,29 +54,57 @@ module Freno
       @check = ["/check", *[app, *names].map { |name| ERB::Util.url_encode(name) }].join("/")
       urls = ENV.fetch("FRENO_URL", "").split(",").map(&:strip).reject(&:empty?)
       @nodes = (urls.empty? ? ["http://localhost:9777"] : urls).map { |address| node(address) }
+      @priority = low_priority ? ["p=low"] : []
       @valid_until = 0
+      @gets_turns = true # false while freno answers a request for a turn with a plain permission
       @understood = false
       @told = nil
     end
 
-    # Returns when the app may write. Call it outside of transactions: they would keep their locks meanwhile.
+    # Ends this worker's previous turn, and returns when the worker may write its next chunk. Call it outside of
+    # transactions: they would keep their locks meanwhile.
     def wait
-      limit = now + @longest_wait
-      refusal = ask(0)
-      while refusal
-        asked = now
-        raise NotPermitted, sentence(refusal) if asked >= limit
+      return if reusable_turn?
 
-        refusal = ask([SECONDS_PER_QUESTION, limit - asked].min)
-        tell(refusal)
-        # A question a second, where freno answers at once.
-        sleep([[asked + 1, limit].min - now, 0].max) if refusal
+      limit = now + @longest_wait
+      is_first = true
+      while (asked = now) < limit
+        seconds = [SECONDS_PER_QUESTION, limit - asked].min
+        refusal = ask_for_turn(seconds)
+        return is_first ? nil : tell(nil) unless refusal
+
+        # A first refusal that comes early is retried at once, perhaps on the next node.
+        pause_after(refusal, asked, limit) unless is_first && now - asked < seconds
+        is_first = false
       end
+      refusal = check_plainly # the lack of a turn alone must not fail the job
+      raise NotPermitted, sentence(refusal) if refusal
+
+      tell(nil)
     end
 
-    # Does not wait. nil if the app may write now, else the seconds after which to ask again.
+    # Waits, runs the block, ends the turn, and returns the block's value. A tight loop of short blocks shares one turn.
+    def turn
+      is_loop = now - latest_turn.block_ended < SECONDS_BETWEEN_ROWS
+      wait
+      yield
+    ensure
+      end_turn unless is_loop && reusable_turn?
+      latest_turn.block_ended = now
+    end
+
+    # Ends this worker's turn, if it holds one, so that other workers need not wait for it. Never fails.
+    def end_turn
+      return unless latest_turn.check == @check
+
+      latest_turn.check = nil
+      get(@nodes.first, "#{@check}?worker=#{worker.id}&done", SECONDS_TO_END_TURN)
+      nil
+    end
+
+    # Neither waits nor takes a turn. nil if the app may write now, else the seconds after which to ask again.
     def retry_after
-      refusal = ask(0)
+      refusal = check_plainly
       tell(refusal)
       refusal && (refusal.retry_after || SECONDS_PER_QUESTION).to_i
     end
@@ -90,14 +126,61 @@ module Freno
       raise ArgumentError, problem, cause: nil # which would show the login
     end
 
-    # nil if the app may write. A question that is wrong from the start is an error; later on it can be mended.
-    def ask(wait)
-      asked = now
-      return if asked < @valid_until
+    # Thread#[] is local to the fiber. A forked child is a new worker.
+    def worker
+      current = Thread.current[:freno_worker]
+      return current if current&.pid == Process.pid
 
-      query = wait.zero? ? "" : "?wait=#{(wait * 1000).to_i}ms"
+      Thread.current[:freno_worker] = Worker.new(Process.pid, SecureRandom.hex(8), {})
+    end
+
+    def latest_turn
+      worker.turns_by_store[@store] ||= Turn.new(nil, 0, 0)
+    end
+
+    def reusable_turn?
+      latest_turn.check == @check && now < latest_turn.reusable_until
+    end
+
+    # Reports a refusal, and limits the rate of requests where freno answers at once.
+    def pause_after(refusal, asked, limit)
+      lacks_turn = refusal.body["Reason"] == "NO_TURN"
+      tell(refusal) unless lacks_turn
+      interval = lacks_turn ? SECONDS_BETWEEN_TURN_REQUESTS : 1
+      sleep([[asked + interval, limit].min - now, 0].max)
+    end
+
+    # nil if this worker may write, else the refusal.
+    def ask_for_turn(wait)
+      return if !@gets_turns && now < @valid_until
+
+      latest_turn.check = nil
+      answer = ask(["worker=#{worker.id}", "wait=#{(wait * 1000).ceil}ms"], wait)
+      return answer unless answer.status == 200
+
+      reuse_millis = answer.body["TurnReuseMillis"]
+      @gets_turns = is_turn = reuse_millis.is_a?(Numeric)
+      return unless is_turn
+
+      latest_turn.check = @check
+      latest_turn.reusable_until = now + (reuse_millis / 1e3)
+      nil
+    end
+
+    # nil if the app may write, else the refusal.
+    def check_plainly
+      return if now < @valid_until
+
+      answer = ask([], 0)
+      answer unless answer.status == 200
+    end
+
+    # Sends one check. A question that is wrong from the start is an error; later on it can be mended.
+    def ask(parameters, wait)
+      asked = now
+      query = (parameters + @priority).join("&")
       nodes = @nodes
-      answer = get(nodes.first, @check + query, SECONDS_TO_ANSWER + wait)
+      answer = get(nodes.first, query.empty? ? @check : "#{@check}?#{query}", SECONDS_TO_ANSWER + wait)
       if WRONG_REQUEST.include?(answer.status) || %w[NO_SUCH_STORE NO_APP].include?(answer.body["Reason"])
         raise NotPermitted, sentence(answer) unless @understood
       elsif [0, 404].include?(answer.status)
@@ -105,10 +188,8 @@ module Freno
       elsif answer.status == 200 || answer.body["Reason"] # without one, it may not have looked at the login
         @understood = true
       end
-      return answer unless answer.status == 200
-
-      @valid_until = asked + answer.seconds_valid
-      nil
+      @valid_until = asked + answer.seconds_valid if answer.status == 200 && !answer.body.key?("TurnReuseMillis")
+      answer
     end
 
     # What freno says; a status of 0 if it says nothing. Follows no redirects, and believes no other server.
@@ -119,8 +200,8 @@ module Freno
       http.open_timeout = http.read_timeout = timeout
       http.max_retries = 0 # it would also catch the time limit of a job
       answer = exchange(http, node, target)
-      if http.started? && answer.status != 200 # another node behind the same address may know
-        http.finish
+      if http.started? && answer.status != 200 && answer.body["Reason"] != "NO_TURN"
+        http.finish # another node behind the same address may know
         http.ipaddr = nil
       end
       idle.push(http)

@@ -31,6 +31,9 @@ final class ClientScriptRunner {
             "go/freno.go", "timeToAnswer    = 2",
             "shell/freno-wait", "freno_seconds + ");
 
+    /** The text before each library's time limit for ending a turn, which is 0.5 s or 500 ms. */
+    private static final String END_TURN_TIMEOUT = "(_TO_END_TURN = |timeToEndTurn = |&done\" )";
+
     private final Path directory;
     private final boolean hasLongTimeouts;
     /** The paths of the compiled Go programs, by their source code. */
@@ -65,7 +68,10 @@ final class ClientScriptRunner {
             String source = Files.readString(client);
             String timeout = Objects.requireNonNull(RESPONSE_TIMEOUTS.get(file));
             assertThat(source).as("the response timeout of " + file).contains(timeout);
-            Files.writeString(copy, source.replace(timeout, timeout + (file.startsWith("shell/") ? "18 + " : "0")));
+            Files.writeString(
+                    copy,
+                    source.replace(timeout, timeout + (file.startsWith("shell/") ? "18 + " : "0"))
+                            .replaceFirst(END_TURN_TIMEOUT, "$120"));
         }
     }
 

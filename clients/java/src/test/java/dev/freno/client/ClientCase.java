@@ -17,7 +17,7 @@ record ClientCase(int line, Map<String, String> cells) {
     private static final Path TABLES = Path.of("../../clients/cases.md");
 
     /** The columns that describe the job's expected behaviour. All other columns are the inputs of the case. */
-    private static final List<String> OUTCOME = List.of("job", "asks", "host", "login", "says");
+    private static final List<String> OUTCOME = List.of("job", "asks", "host", "login", "workers", "says");
 
     /** Reads the cases from all tables of the file, except for the legends, which have a column {@code meaning}. */
     static List<ClientCase> readAllCases() {
@@ -92,6 +92,7 @@ record ClientCase(int line, Map<String, String> cells) {
         compareColumn(differences, "job", job);
         compareColumn(differences, "asks", mock.requestedPaths());
         compareColumn(differences, "host", mock.requestedHosts());
+        compareColumn(differences, "workers", mock.countWorkers());
         if (cells.containsKey("FRENO_URL") && !job.equals("ends") && !cells.containsKey("answer")) {
             compareColumn(differences, "login", mock.receivedLogins());
         }
@@ -107,7 +108,9 @@ record ClientCase(int line, Map<String, String> cells) {
                         .map(String::strip)
                         .map(Pattern::quote)
                         .toList());
-        if (!Pattern.compile(pattern, Pattern.DOTALL).matcher(text).find()) {
+        if (says.equals("nothing")
+                ? !text.isBlank()
+                : !Pattern.compile(pattern, Pattern.DOTALL).matcher(text).find()) {
             differences.add("it does not say: " + says);
         }
         if (text.contains("secret")) {

@@ -204,6 +204,13 @@ final class MockFreno implements AutoCloseable {
         });
     }
 
+    /** Returns the number of distinct worker ids received, or all ids and targets if a request has no valid id. */
+    String countWorkers() {
+        String ids = describeRequests(
+                question -> question.target().replaceFirst("^.*[?&]worker=([\\w.:-]{1,64})(&.*)?$", "$1"));
+        return ids.contains("/") ? ids : "" + ids.split(" ").length;
+    }
+
     String receivedUserAgents() {
         return describeRequests(question -> question.header("User-Agent").replaceFirst(" .*", ""));
     }

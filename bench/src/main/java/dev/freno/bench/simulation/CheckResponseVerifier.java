@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>HTTP 200 is wrong if a listed server that is not skipped has lacked a transaction of the primary for longer
  *       than the threshold. The exceptions cover changes that freno cannot have observed yet:
  *       {@link #canFrenoIdentifyPrimary}, {@link #mayBeMistakenForPrimary} and {@link #isPrimarySkippedInFavorOfAnother}.
+ *   <li>The same holds for a read check whose own threshold is just below the true lag.
  *   <li>A refusal is wrong if everything was repaired at least {@link #RECOVERY_NANOS} ago.
  * </ul>
  */
@@ -148,6 +149,20 @@ final class CheckResponseVerifier {
         }
         if (worst != null && mayKnowPrimary) {
             expectRefusalAboveThreshold(worst, worstLag);
+            expectRefusalOfRead(worst, worstLag);
+        }
+    }
+
+    private void expectRefusalOfRead(SimulatedServer server, double lag) {
+        double threshold = lag - SimulatedCluster.MILLI / NANOS;
+        if (wrongAnswer != null || !node.allowsRead(threshold) || isPrimarySkippedInFavorOfAnother()) {
+            return;
+        }
+        // As for write checks, Seconds_Behind_Source may be too low by the age of its reading.
+        double tolerated = threshold - node.maxMetricAgeNanos() / NANOS;
+        if (!node.usesLagReportedByReplicas() || (tolerated > 0 && node.allowsRead(tolerated))) {
+            reportWrongAnswer(String.format(
+                    Locale.ROOT, "a read check passes below the lag of %s, which is %.3f s", server, lag));
         }
     }
 

@@ -1,7 +1,9 @@
 package dev.freno.bench.simulation;
 
+import dev.freno.core.check.CheckInputs;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.Decision;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.Expiry;
@@ -300,6 +302,18 @@ final class SimulatedFrenoNode implements AutoCloseable {
         }
         process.awaitedReadings = null;
         return process.checker.check(request);
+    }
+
+    /** Returns whether a read check with this threshold passes on the present readings. Triggers no probe. */
+    boolean allowsRead(double threshold) {
+        LiveStore served = process.stores.findStore(key);
+        if (served == null) {
+            return false;
+        }
+        CheckRequest read =
+                new CheckRequest("job", key.type(), NAME, threshold, false, false, CheckRequest.CheckOrigin.CLIENT);
+        CheckInputs inputs = new CheckInputs(isLeading, true, served.state(), false, true, rules, moments.now());
+        return Decision.decide(read, inputs, random).isAllowed();
     }
 
     /** Returns whether freno has fallen back to {@code Seconds_Behind_Source}, because it cannot probe the primary. */

@@ -361,6 +361,12 @@ public final class Decision {
             load = 0;
         } else if (value > threshold) {
             reason = CheckReason.THRESHOLD_EXCEEDED;
+        } else if (collected.lowerBoundHost() != null) {
+            reason = CheckReason.PROBE_FAILED;
+            failure = ProbeFailureKind.NOT_CAUGHT_UP;
+            host = collected.lowerBoundHost();
+            value = 0;
+            load = 0;
         } else if (oldest != null && oldest.maxPossibleLag(nowNanos) > threshold) {
             reason = CheckReason.THRESHOLD_EXCEEDED;
             value = oldest.maxPossibleLag(nowNanos);

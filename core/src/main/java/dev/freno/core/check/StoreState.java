@@ -81,6 +81,7 @@ public record StoreState(
         return aggregate instanceof MetricAggregate.HighestValue collected
                 && nowNanos <= collected.staleAfterNanos()
                 && !collected.mayJump()
+                && collected.lowerBoundHost() == null
                 && collected.oldest() != null
                 && collected.oldest().maxPossibleLag(nowNanos) <= threshold;
     }

@@ -20,6 +20,8 @@ public sealed interface MetricAggregate {
      * @param rising the trend with the highest load among the hosts whose lag is growing; null if no lag is growing
      * @param mayJump whether a counted value can grow faster than the clock, because it is not an age or the server
      *     computes it itself
+     * @param lowerBoundHost the first counted host, in the order of names, whose value is only a lower bound; null if
+     *     there is none
      */
     record HighestValue(
             double value,
@@ -28,14 +30,15 @@ public sealed interface MetricAggregate {
             long staleAfterNanos,
             @Nullable LagTrend oldest,
             @Nullable LagTrend rising,
-            boolean mayJump)
+            boolean mayJump,
+            @Nullable InstanceKey lowerBoundHost)
             implements MetricAggregate {
         /**
          * Creates the combined value of a metric that is not a time-based lag, such as {@code Threads_running}, so that
          * no growth is tracked.
          */
         public HighestValue(double value, InstanceKey host, long atNanos, long staleAfterNanos) {
-            this(value, host, atNanos, staleAfterNanos, null, null, true);
+            this(value, host, atNanos, staleAfterNanos, null, null, true, null);
         }
     }
 

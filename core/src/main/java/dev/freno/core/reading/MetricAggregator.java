@@ -62,6 +62,7 @@ public final class MetricAggregator {
     private @Nullable LagTrend oldest;
     private @Nullable LagTrend rising;
     private boolean mayJump;
+    private @Nullable InstanceKey lowerBoundHost;
     private @Nullable InstanceKey lowestFailed;
     private @Nullable Failure lowestFailure;
     /**
@@ -166,6 +167,7 @@ public final class MetricAggregator {
                 || old == null
                 || latest == null
                 || latest.atNanos() < old.atNanos()
+                || latest.isLowerBound() != old.isLowerBound()
                 || (before.trend() == null) != (after.trend() == null)) {
             return null;
         }
@@ -197,7 +199,8 @@ public final class MetricAggregator {
                         highest.staleAfterNanos(),
                         highest.oldest(),
                         highest.rising(),
-                        highest.mayJump()),
+                        highest.mayJump(),
+                        highest.lowerBoundHost()),
                 after.trend());
     }
 
@@ -229,7 +232,8 @@ public final class MetricAggregator {
                                 highest.staleAfterNanos(),
                                 isOldest ? latest : oldest,
                                 isSteepest ? latest : rising,
-                                highest.mayJump()),
+                                highest.mayJump(),
+                                highest.lowerBoundHost()),
                         recomputeAtNanos,
                         exact)
                 : new AggregationResult(highest, recomputeAtNanos, exact);
@@ -300,6 +304,9 @@ public final class MetricAggregator {
             worst = value;
             worstHost = host;
         }
+        if (value.isLowerBound() && (lowerBoundHost == null || host.compareTo(lowerBoundHost) < 0)) {
+            lowerBoundHost = host;
+        }
         LagTrend trend = reading.trend();
         mayJump |= trend == null;
         if (trend != null && (oldest == null || trend.mayLagMoreThan(oldest))) {
@@ -330,7 +337,14 @@ public final class MetricAggregator {
         return worst == null || worstHost == null
                 ? anyJoining ? MetricAggregate.NOT_COLLECTED : MetricAggregate.NO_HOSTS
                 : new MetricAggregate.HighestValue(
-                        worst.value(), worstHost, worst.atNanos(), staleAfterNanos, oldest, rising, mayJump);
+                        worst.value(),
+                        worstHost,
+                        worst.atNanos(),
+                        staleAfterNanos,
+                        oldest,
+                        rising,
+                        mayJump,
+                        lowerBoundHost);
     }
 
     private void dropWorstHostsAndIncludeRest(int allowance) {

@@ -40,12 +40,19 @@ public sealed interface MetricReading {
      * @param value finite, 0 or more, in the metric's unit
      * @param mayJump whether this value can grow faster than the clock, although the metric is normally an age
      * @param note an explanation of the value; null if there is none
+     * @param isLowerBound whether the true value may be higher by any amount, as the lag of a replica that was already
+     *     behind when freno started. Such a value can refuse a check, but never allow one
      */
     record Value(
             double value,
             long atNanos,
             boolean mayJump,
-            @Nullable ReadingExplanation note) implements MetricReading {
+            @Nullable ReadingExplanation note,
+            boolean isLowerBound) implements MetricReading {
+        public Value(double value, long atNanos, boolean mayJump, @Nullable ReadingExplanation note) {
+            this(value, atNanos, mayJump, note, false);
+        }
+
         /** Creates the successful result of a probe, without an explanatory note. */
         public Value(double value, long atNanos) {
             this(value, atNanos, false, null);
@@ -55,6 +62,13 @@ public sealed interface MetricReading {
             if (!Double.isFinite(value) || value < 0) {
                 throw new IllegalArgumentException("a value is finite and 0 or more, not " + value);
             }
+        }
+
+        /** Returns the higher of two values, which is only a lower bound if either value is one. */
+        public Value higherOf(Value other) {
+            Value higher = other.value > value ? other : this;
+            return new Value(
+                    higher.value, higher.atNanos, higher.mayJump, higher.note, isLowerBound || other.isLowerBound);
         }
     }
 

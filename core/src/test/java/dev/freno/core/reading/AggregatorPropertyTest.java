@@ -347,7 +347,8 @@ class AggregatorPropertyTest {
                             advanced.staleAfterNanos(),
                             present.exact() ? exact.oldest() : advanced.oldest(),
                             present.exact() ? exact.rising() : advanced.rising(),
-                            exact.mayJump()));
+                            exact.mayJump(),
+                            exact.lowerBoundHost()));
             assertThat(advanced.staleAfterNanos()).isBetween(now, exact.staleAfterNanos());
             assertThat(present.exact() || isAtLeastAsPessimistic(advanced, exact))
                     .isTrue();

@@ -83,7 +83,7 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
                                         failure.atNanos()));
             }
             case Value lag
-            when overestimateSeconds > 0 && !lag.mayJump() ->
+            when overestimateSeconds > 0 && !lag.mayJump() && !lag.isLowerBound() ->
                 withReading(
                         host,
                         new Value(Math.max(0, lag.value() - overestimateSeconds), lag.atNanos(), false, lag.note()));

@@ -587,7 +587,10 @@ final class ProbedServers {
     void inheritStateOnReload(ProbedServers before) {
         isDiscoveryDown = before.isDiscoveryDown;
         topology = before.topology.copyForConfigReload();
-        positions.inheritStateOnReload(before.positions);
+        positions.inheritStateOnReload(
+                before.positions,
+                primary -> before.probedServers.containsKey(primary)
+                        && before.probedServers.get(primary).acceptsWrites());
         before.probedServers.forEach((key, server) -> stateBeforeReload.put(key, server.stateToKeepOnReload()));
     }
 

@@ -227,8 +227,8 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                                 + " whether its data source still works.");
             case NOT_CAUGHT_UP ->
                 new RefusalCauseAndRemedy(
-                        "The standby has not yet replayed the WAL that the primary had written when freno started.",
-                        "Wait. If the standby does not catch up, check its log, and the load on the standby and the"
+                        "The replica lacks changes from before freno first probed its primary, so the lag is unknown.",
+                        "Wait. If the replica does not catch up, check its log, and the load on the replica and the"
                                 + " primary.");
             case NOT_A_REPLICA ->
                 new RefusalCauseAndRemedy(

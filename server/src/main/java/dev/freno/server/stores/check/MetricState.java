@@ -210,8 +210,15 @@ final class MetricState {
                     case IGNORED, SKIPPED, HTTP_CHECK_404, PRIMARY, ABANDONED ->
                         !isLastResortHost(host) || host.reading() != null;
                     case JOINING -> false;
-                    case COUNTED -> host.reading() != null;
+                    case COUNTED -> host.reading() != null && !isLagStillBeingMeasured(host);
                 });
+    }
+
+    /** To measure a steady lag of 12 s, a new store needs the primary's positions of 12 s. */
+    private boolean isLagStillBeingMeasured(HostReading host) {
+        return metric.probeTarget().isReadFromEachHost()
+                && host.reading() instanceof MetricReading.Failure failure
+                && failure.kind() == ProbeFailureKind.NOT_CAUGHT_UP;
     }
 
     /** Returns whether a host's first reading is still pending and has not timed out. */

@@ -34,9 +34,15 @@ public final class ReplicaLagCalculator {
     /** A primary whose position probe is overdue by this long is reported as not answering. */
     static final long POSITION_OVERDUE_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** A healthy replica reaches the first recorded position of its primary within this time. */
+    private static final double FIRST_POSITION_SECONDS = 1;
+
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final Map<InstanceKey, PrimaryPositionHistory> clocks = new HashMap<>();
+    /** The positions from before the last reload, for a replica that has reached none of the newer ones. */
+    private final Map<InstanceKey, PrimaryPositionHistory> clocksBeforeReload = new HashMap<>();
+
     private final Map<InstanceKey, CatchUpEstimator> backlogs = new HashMap<>();
     /** The state of the binlog reset detection for each pair of replica and primary. */
     private final Map<List<InstanceKey>, BinlogResetCheck> resetChecks = new HashMap<>();
@@ -157,14 +163,21 @@ public final class ReplicaLagCalculator {
 
     /**
      * Copies the state of the binlog reset detection from before a configuration reload, so that a primary's
-     * {@code RESET MASTER} is not forgotten.
+     * {@code RESET MASTER} is not forgotten. Also copies the positions of writable primaries, so that the lag of a
+     * replica that is behind stays known.
      */
-    public void inheritStateOnReload(ReplicaLagCalculator before) {
+    public void inheritStateOnReload(ReplicaLagCalculator before, Predicate<InstanceKey> isWritable) {
+        before.clocks.forEach((primary, clock) -> {
+            if (isWritable.test(primary)) {
+                clocksBeforeReload.put(primary, clock.copy());
+            }
+        });
         resetChecks.putAll(before.resetChecks);
     }
 
     public void forgetServer(InstanceKey server) {
         clocks.remove(server);
+        clocksBeforeReload.remove(server);
         backlogs.remove(server);
         resetChecks.keySet().removeIf(pair -> pair.contains(server));
         aheadOfSource.keySet().removeIf(pair -> pair.contains(server));
@@ -230,11 +243,11 @@ public final class ReplicaLagCalculator {
                             : null;
             MetricReading lag = replica.estimatesReplayTime()
                     ? estimateReplayTime(primary, clock, applied, replica, primaryFailure)
-                    : computeLag(clock, applied, replica, context, primaryFailure);
+                    : computeLag(primary, clock, applied, replica, context, primaryFailure);
             if (!(lag instanceof Value value)) {
                 return lag;
             }
-            worst = worst == null || value.value() > worst.value() ? value : worst;
+            worst = worst == null ? value : worst.higherOf(value);
         }
         return worst;
     }
@@ -344,7 +357,18 @@ public final class ReplicaLagCalculator {
                         : note);
     }
 
-    private static @Nullable Value computeLag(
+    private OptionalLong findCaughtUpTimeBeforeReload(
+            InstanceKey primary, ReplicationPosition written, ReplicationPosition applied) {
+        PrimaryPositionHistory earlier = clocksBeforeReload.get(primary);
+        return earlier != null
+                        && written.isComparableWith(earlier.newestPosition())
+                        && written.contains(earlier.newestPosition())
+                ? earlier.replicaCaughtUpToNanos(applied)
+                : OptionalLong.empty();
+    }
+
+    private @Nullable Value computeLag(
+            InstanceKey primary,
             PrimaryPositionHistory clock,
             ReplicationPosition applied,
             MeasuredReplica replica,
@@ -352,12 +376,14 @@ public final class ReplicaLagCalculator {
             @Nullable Failure primaryFailure) {
         long nowNanos = context.nowNanos();
         OptionalLong completeUntil = clock.replicaCaughtUpToNanos(applied);
-        double seconds = (nowNanos - completeUntil.orElse(clock.oldestSampleNanos())) / NANOS_PER_SECOND;
-        if (completeUntil.isEmpty() && seconds <= context.threshold()) {
-            // The replica has not reached the oldest position that freno has of its primary, and that position is
-            // younger than the threshold. The lag could be above or below the threshold, so return no reading yet.
-            return null;
+        if (completeUntil.isEmpty()) {
+            double waitedSeconds = (nowNanos - clock.oldestSampleNanos()) / NANOS_PER_SECOND;
+            if (waitedSeconds <= Math.min(context.threshold(), FIRST_POSITION_SECONDS)) {
+                return null;
+            }
+            completeUntil = findCaughtUpTimeBeforeReload(primary, clock.newestPosition(), applied);
         }
+        double seconds = (nowNanos - completeUntil.orElse(clock.oldestSampleNanos())) / NANOS_PER_SECOND;
         ReadingExplanation note = primaryFailure == null ? replica.state().note() : primaryFailure.why();
         String gap = note == null && seconds > context.threshold() ? clock.describeTransactionGap(applied) : null;
         if (gap != null) {
@@ -367,6 +393,6 @@ public final class ReplicaLagCalculator {
             note = ReadingExplanation.join(
                     ReadingExplanation.of("the lag may be higher: freno has no older position of the primary"), note);
         }
-        return new Value(Math.max(0, seconds), replica.askedNanos(), false, note);
+        return new Value(Math.max(0, seconds), replica.askedNanos(), false, note, completeUntil.isEmpty());
     }
 }

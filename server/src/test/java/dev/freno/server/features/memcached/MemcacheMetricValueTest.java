@@ -165,4 +165,10 @@ class MemcacheMetricValueTest {
         assertThat(of(store, 10)).isEqualTo(value(7, 10 * MILLI));
         assertThat(of(store.recordValue(1, 20), 20)).isNull();
     }
+
+    /** After a start, the time since that start was published as the lag of a replica that was far behind. */
+    @Test
+    void lowerBoundOfTheLagIsNotPublished() {
+        assertThat(of(TestStore.of("s").addHost().recordLowerBound(7), 0)).isNull();
+    }
 }

@@ -124,6 +124,11 @@ final class TestStore {
         return this;
     }
 
+    TestStore recordLowerBound(double value) {
+        live.recordReading(HOST, 0, new MetricReading.Value(value, 0, false, null, true), timeAtMillis(0));
+        return this;
+    }
+
     TestStore recordFailure(int metric, long atMillis) {
         live.recordReading(
                 HOST,

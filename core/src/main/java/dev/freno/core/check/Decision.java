@@ -218,14 +218,17 @@ public final class Decision {
         MetricCheckResult decisive = found == null ? findings.getFirst().asNonBlocking() : found;
         InstanceKey readOnly = request.isRead() || found == null ? null : store.readOnlyPrimary();
         if (readOnly != null && reasonPrecedence(CheckReason.READ_ONLY) < reasonPrecedence(decisive.reason())) {
+            // Clients such as the Ruby gem read the value as the lag, also from a refusal.
+            MetricCheckResult measuredLag = findLagMetricResult(findings, metrics, decisive);
             decisive = new MetricCheckResult(
-                    decisive.metric(),
+                    measuredLag.metric(),
                     CheckReason.READ_ONLY,
-                    0,
-                    decisive.threshold(),
+                    measuredLag.value(),
+                    measuredLag.threshold(),
                     readOnly,
                     MetricCheckResult.NO_AGE,
-                    null);
+                    null,
+                    0);
         }
         boolean refusedElsewhere = decisive.reason() == CheckReason.OK
                 && !inputs.shareDomainHealthy()

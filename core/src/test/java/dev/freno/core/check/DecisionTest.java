@@ -600,4 +600,14 @@ class DecisionTest {
                         .reason())
                 .isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
     }
+
+    /** While the primary was read-only, the Ruby gem's replication_delay was 0, although a replica was behind. */
+    @Test
+    void readOnlyPrimaryKeepsTheMeasuredLag() {
+        StoreState writable = storeOf(List.of(new MetricSpec("load", 1, 1_000), LAG), collected(40), collected(10));
+        StoreState store = new StoreState(writable.spec(), writable.aggregates(), HOST);
+        CheckVerdict.MetricsVerdict verdict = (CheckVerdict.MetricsVerdict) decide(write("a"), evidence(store));
+        assertThat(verdict.reason()).isEqualTo(CheckReason.READ_ONLY);
+        assertThat(verdict.decisive().value()).isEqualTo(10);
+    }
 }

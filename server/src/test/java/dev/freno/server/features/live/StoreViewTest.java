@@ -99,7 +99,7 @@ class StoreViewTest {
         assertThat(store.getString("Reason")).isEqualTo("READ_ONLY");
         assertThat(store.getString("Host")).isEqualTo("primary:3306");
         assertThat(store.getString("Failure")).isEqualTo("is read-only");
-        assertThat(store.getString("Metric")).isEqualTo("threads");
+        assertThat(store.getString("Metric")).isEqualTo("lag");
         assertThat(store.getObjects("Hosts")).hasSize(1);
     }
 

@@ -263,16 +263,11 @@ public final class Decision {
             }
         }
         for (int i = 0; i < findings.size(); i++) {
-            if (isStandbyLag(metrics.get(i)) && findings.get(i).value() > lag.value()) {
+            if (metrics.get(i).isStandbyLag() && findings.get(i).value() > lag.value()) {
                 lag = findings.get(i);
             }
         }
         return lag.reason().hasMeasuredValue() ? lag : fallback;
-    }
-
-    /** Returns whether a metric is the lag of PostgreSQL standbys as reported by their primary. */
-    private static boolean isStandbyLag(MetricSpec metric) {
-        return metric.isTimeLagMetric() && metric.probeTarget() == MetricSpec.ProbeTarget.FOLLOWERS;
     }
 
     private static List<MetricCheckResult> evaluateAgainstThreshold(
@@ -303,7 +298,7 @@ public final class Decision {
             // that a PostgreSQL primary reports.
             findings.add(evaluateAgainstThreshold(
                     metric,
-                    requestedThreshold != null && isStandbyLag(metric) ? requestedThreshold : metric.threshold(),
+                    requestedThreshold != null && metric.isStandbyLag() ? requestedThreshold : metric.threshold(),
                     metric.foresight(),
                     store.aggregates().get(i),
                     nowNanos));

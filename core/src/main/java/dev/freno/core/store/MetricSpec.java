@@ -104,4 +104,9 @@ public record MetricSpec(
             case SECONDS, AGE -> "s";
         };
     }
+
+    /** Returns whether this metric is the lag of PostgreSQL standbys as reported by their primary. */
+    public boolean isStandbyLag() {
+        return isTimeLagMetric() && probeTarget == ProbeTarget.FOLLOWERS;
+    }
 }

@@ -5,6 +5,7 @@ import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.MetricAggregate.HighestValue;
 import dev.freno.core.rules.AppName;
+import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.stores.check.Checker;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * if it stays fresh for at least that long. The entry is then valid until it expires, even if this process is killed or
  * frozen right after the write.
  *
- * @param value the value of the store's first metric
+ * @param value the value of the store's first metric, or the higher lag of PostgreSQL standbys
  * @param atNanos when the probe that measured the value was sent
  * @param isAlmostStale whether the value may become stale within {@link #LIFETIME}
  */
@@ -36,21 +37,42 @@ record MemcacheMetricValue(double value, long atNanos, boolean isAlmostStale) {
      */
     static @Nullable MemcacheMetricValue of(LiveStore store, StoreRegistry stores, Checker checker, Moment now) {
         StoreState state = store.state();
-        if (!(state.aggregates().getFirst() instanceof HighestValue first)
+        HighestValue published = findValueToPublish(state);
+        if (published == null
                 || state.readOnlyPrimary() != null
-                || !checker.isStoreHealthy(buildCheckBeforePublishing(state.spec(), first.value()), store, now)
+                || !checker.isStoreHealthy(buildCheckBeforePublishing(state.spec(), published.value()), store, now)
                 || !stores.requiredStores(store).values().stream()
                         .allMatch(other -> checker.isStoreHealthy(other, now))) {
             return null;
         }
         // Memcached clients see only the store's first metric. So the entry must also expire before any other metric
         // that can refuse writes becomes stale.
-        long until = Math.min(first.staleAfterNanos(), freshUntilNanos(state));
+        long until = Math.min(published.staleAfterNanos(), freshUntilNanos(state));
         for (LiveStore other : stores.requiredStores(store).values()) {
             until = Math.min(until, freshUntilNanos(other.state()));
         }
         long left = until - now.nanos();
-        return left < 0 ? null : new MemcacheMetricValue(first.value(), first.atNanos(), left < LIFETIME.toNanos());
+        return left < 0
+                ? null
+                : new MemcacheMetricValue(published.value(), published.atNanos(), left < LIFETIME.toNanos());
+    }
+
+    /** If a PostgreSQL store lists only the primary, its first metric is always 0, and another one has the lag. */
+    private static @Nullable HighestValue findValueToPublish(StoreState state) {
+        if (!(state.aggregates().getFirst() instanceof HighestValue first)) {
+            return null;
+        }
+        HighestValue highest = first;
+        for (int i = 1; i < state.aggregates().size(); i++) {
+            MetricSpec metric = state.spec().metrics().get(i);
+            if (metric.isStandbyLag()
+                    && !metric.watchOnly()
+                    && state.aggregates().get(i) instanceof HighestValue standbys
+                    && standbys.value() > highest.value()) {
+                highest = standbys;
+            }
+        }
+        return highest;
     }
 
     /**

@@ -171,4 +171,12 @@ class MemcacheMetricValueTest {
     void lowerBoundOfTheLagIsNotPublished() {
         assertThat(of(TestStore.of("s").addHost().recordLowerBound(7), 0)).isNull();
     }
+
+    /** A store that listed only the PostgreSQL primary published a lag of 0 while a standby was behind. */
+    @Test
+    void lagOfStandbysIsPublished() {
+        TestStore store =
+                TestStore.withStandbyLag("s").addHost().recordValue(0, 0, 0).recordValue(1, 4, 0);
+        assertThat(of(store, 0)).isEqualTo(value(4, 0));
+    }
 }

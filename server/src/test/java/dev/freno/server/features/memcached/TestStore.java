@@ -72,6 +72,18 @@ final class TestStore {
                                 "snapshot", 5, freshnessNanos, MetricUnitKind.AGE, false, ProbeTarget.ALL, true)));
     }
 
+    /** Creates a PostgreSQL store whose second metric is the lag of the standbys, as their primary reports it. */
+    static TestStore withStandbyLag(String name) {
+        long freshnessNanos = FRESHNESS_MILLIS * MILLI;
+        return new TestStore(
+                name,
+                StoreSpec.CheckPolicy.NONE,
+                List.of(
+                        new MetricSpec("lag", 5, freshnessNanos, MetricUnitKind.AGE, false),
+                        new MetricSpec(
+                                "standbys", 5, freshnessNanos, MetricUnitKind.AGE, false, ProbeTarget.FOLLOWERS)));
+    }
+
     static TestStore dependingOnStore(String name, String other) {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(List.of(new StoreKey("mysql", other)), null, false);
         return new TestStore(name, FRESHNESS_MILLIS * MILLI, policy, "default");

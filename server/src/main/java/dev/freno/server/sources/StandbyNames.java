@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Their lags are those of {@code standby.db.at.10.0.0.2} and {@code standby.db.at.10.0.0.3}, so that an operator
  *       can skip one. If they connect from one address, the process of the WAL sender tells them apart:
  *       {@code standby.db.pid.4711}.
- *   <li>A rule for {@code standby.db} applies to both.
+ *   <li>A rule for {@code standby.db} applies to both, also while one is missing.
  * </ul>
  */
 public final class StandbyNames {
@@ -28,7 +28,7 @@ public final class StandbyNames {
     /** Matches the default {@code application_name} of a standby, which does not identify it. */
     private static final Pattern DEFAULT_NAME = Pattern.compile("walreceiver|");
 
-    private static final Pattern SUFFIX = Pattern.compile("\\.(at\\.([0-9a-f.-]+|local)|pid\\.\\d+)$");
+    private static final Pattern SUFFIX = Pattern.compile("\\.(at\\.([0-9a-f.-]+|local)|pid\\.\\d+|no\\d+)$");
 
     private static final String PREFIX = "standby.";
 

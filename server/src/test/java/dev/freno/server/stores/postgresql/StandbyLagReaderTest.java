@@ -308,4 +308,13 @@ class StandbyLagReaderTest {
         formerRole = FormerRole.UNNAMED_STANDBY;
         assertThat(readPrimary(0, "1", 10)).containsOnlyKeys(standby("c"));
     }
+
+    /** A skip of standby.db did not cover the missing standby.db.no2. */
+    @Test
+    void missingStandbySharesItsNameForRules() {
+        readSenders(0, "7 a", "8 a");
+        assertThat(readSenders(1, "8 a").keySet())
+                .extracting(StandbyNames::sharedNameOf)
+                .containsExactly(standby("db"), standby("db"));
+    }
 }

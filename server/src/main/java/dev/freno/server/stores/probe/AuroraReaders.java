@@ -202,7 +202,8 @@ public final class AuroraReaders {
         if (ageSeconds <= STALE_ROW_SECONDS && !reader.hasWriterSession() && reader.lagSeconds() >= 0) {
             // The reader may have replayed nothing since it wrote its row.
             ReadingExplanation note = ageSeconds > Math.max(reader.lagSeconds(), NOTABLE_AGE_SECONDS)
-                    ? ReadingExplanation.of("most of that is the age of its row in Aurora's status")
+                    ? ReadingExplanation.of(
+                            "most of that is the age of its row in Aurora's status; a healthy row can be 2 s old, so use a threshold of at least 3 s")
                     : null;
             return new Value(reader.lagSeconds() + ageSeconds, askedNanos, true, note);
         }

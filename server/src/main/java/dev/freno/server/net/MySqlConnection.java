@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
@@ -30,6 +31,17 @@ public final class MySqlConnection extends SqlConnection {
 
     public ServerVersion version() {
         return version;
+    }
+
+    @Override
+    public OptionalLong readNewestConnectionId() {
+        try {
+            QueryResult status = query("show global status like 'Connections'");
+            return OptionalLong.of(
+                    Long.parseLong(status.firstRowText(status.columns().size() - 1)));
+        } catch (SQLException | NumberFormatException unsupported) {
+            return OptionalLong.empty();
+        }
     }
 
     /** Records the statement timeout that was set for this session on the server. */

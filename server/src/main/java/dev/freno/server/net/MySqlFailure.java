@@ -93,7 +93,7 @@ public record MySqlFailure(ProbeFailureKind kind, ReadingExplanation why, Reconn
     private static final Pattern BAD_TLS =
             Pattern.compile("(?:Trying to connect with ssl, but |SSL hostname verification failed : )([^\n]*)");
 
-    private static final Pattern CONNECTION_NUMBER = Pattern.compile("^\\(conn=-?\\d+\\) ");
+    private static final Pattern CONNECTION_NUMBER = Pattern.compile("^\\(conn=(-?\\d{1,18})\\) ");
     /**
      * Matches {@code 'user@host:port'}, the form in which a replica's connection errors name its replication source.
      */
@@ -171,6 +171,12 @@ public record MySqlFailure(ProbeFailureKind kind, ReadingExplanation why, Reconn
      */
     public static boolean isUnsupportedStatement(SQLException error) {
         return UNSUPPORTED_ERRORS.contains(error.getErrorCode());
+    }
+
+    /** Returns the id that the server gave to the connection of an error, even of a rejected login; -1 if unknown. */
+    public static long connectionIdOf(SQLException error) {
+        Matcher number = CONNECTION_NUMBER.matcher(String.valueOf(error.getMessage()));
+        return number.find() ? Long.parseLong(number.group(1)) : -1;
     }
 
     /** Returns true if the error reports an unknown column, or a column that the account may not read. */

@@ -10,6 +10,7 @@ import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A JDBC connection to a database server. Not thread-safe, except for {@link #abort}. */
@@ -77,6 +78,11 @@ public class SqlConnection implements AutoCloseable {
      */
     public boolean killSessionOfOldConnection(SqlConnection earlier) throws SQLException {
         return true;
+    }
+
+    /** Returns the id of the newest connection that the server has accepted; empty if the server does not report it. */
+    public OptionalLong readNewestConnectionId() {
+        return OptionalLong.empty();
     }
 
     protected final long nowNanos() {

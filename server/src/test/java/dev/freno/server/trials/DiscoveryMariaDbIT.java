@@ -321,9 +321,9 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
         }
     }
 
-    /** A full server is no reason to hold jobs, but a new cluster behind the seed would reject the account. */
+    /** A full server is no reason to hold jobs, and neither is a changed password while the connections work. */
     @Test
-    void seedThatRefusesNewLoginsHoldsJobsUnlessItIsAtItsConnectionLimit() {
+    void seedThatRefusesNewLoginsHoldsNoJobsWhileItIsTheSameServer() {
         String refusedLogins = "select variable_value from information_schema.global_status"
                 + " where variable_name = 'ABORTED_CONNECTS'";
         try (SeededNode node = startNode()) {
@@ -334,9 +334,10 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
             expectWatched(node, second, first);
 
             first.execute("set sql_log_bin = 0", "alter user watcher identified by 'new' with max_user_connections 0");
-            node.awaitRefusal(first.address() + " refuses new connections", "the new password");
-            first.execute("set sql_log_bin = 0", "alter user watcher identified by 'secret'");
-            node.awaitAllowed();
+            long atChange = first.queryLong(refusedLogins);
+            eventually("a rejected password", () -> first.queryLong(refusedLogins) > atChange);
+            eventually("its repetition", () -> first.queryLong(refusedLogins) > atChange + 1);
+            expectWatched(node, second, first);
         } finally {
             first.execute(
                     "set sql_log_bin = 0", "alter user watcher identified by 'secret' with max_user_connections 0");

@@ -1,5 +1,6 @@
 package dev.freno.server.trials;
 
+import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.FaultProxy;
@@ -288,6 +289,21 @@ class DiscoveryPostgresIT {
             primary.redirectToPort(upgraded.primary().port());
             node.restartAndExpectRefusal("another system identifier", "freno forget-host " + standby);
             node.run("forget-host", standby);
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
+    void seedThatMovesToAClusterWithoutTheAccountHoldsJobsUntilTheAccountExists() {
+        try (PostgresCluster cluster = startCluster(0);
+                PostgresCluster other = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
+                FaultProxy seed = FaultProxy.startForPort(cluster.primary().port());
+                SeededNode node = SeededNode.ofPostgres(directory, "127.0.0.1:" + seed.port())) {
+            node.awaitAllowed();
+            seed.redirectToPort(other.primary().port());
+            eventually("a rejected login", () -> other.primary().logTail().contains("watcher"));
+            node.awaitRefusal("refuses new connections", "the new password");
+            other.primary().execute("create role watcher login password 'secret' in role pg_monitor");
             node.awaitAllowed();
         }
     }

@@ -269,7 +269,10 @@ final class AccountWriteMonitor implements NodeFeature {
         long polledNanos = moments.now().nanos();
         return switch (session.readAccountStatistics()) {
             case StatisticsUnavailable none -> {
-                monitored.disconnect();
+                // After a change of the password, a new login for each retry would lock such an account.
+                if (!session.canAccountBeLocked()) {
+                    monitored.disconnect();
+                }
                 monitored.latest = WriterStatistics.unavailable(none.why());
                 if (!loggedReasons.contains(none.why()) && loggedReasons.size() < MAX_REASONS) {
                     loggedReasons.add(none.why());

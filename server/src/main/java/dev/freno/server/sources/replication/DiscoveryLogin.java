@@ -6,8 +6,10 @@ import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.net.ServerLoginProvider;
 import dev.freno.server.net.SqlConnection;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** The settings of a kind of database, as far as host discovery needs them to log in as the store's probes do. */
 public interface DiscoveryLogin {
@@ -18,6 +20,11 @@ public interface DiscoveryLogin {
      */
     SqlConnection openConnection(InstanceKey server, Duration timeout, TimeSource moments) throws LoginException;
 
+    /** Returns the source of the logins if the password can change while the store runs, as in an option file. */
+    default @Nullable ServerLoginProvider logins() {
+        return null;
+    }
+
     /** Returns whether {@code Primary} is set, so that discovery follows replication only downwards. */
     boolean isPrimaryConfigured();
 
@@ -27,15 +34,22 @@ public interface DiscoveryLogin {
 
         private final ProbeFailureKind kind;
         private final ReconnectPolicy retry;
-        private final boolean isAtConnectionLimit;
+        private final @Nullable KnownProblem problem;
+        private final long connectionId;
 
         public LoginException(ProbeFailureKind kind, String detail, ReconnectPolicy retry) {
             this(kind, ReadingExplanation.of(detail), retry);
         }
 
         public LoginException(ProbeFailureKind kind, ReadingExplanation why, ReconnectPolicy retry) {
+            this(kind, why, retry, -1);
+        }
+
+        /** Creates the exception for a login to which a MySQL server had already given a connection id. */
+        public LoginException(ProbeFailureKind kind, ReadingExplanation why, ReconnectPolicy retry, long connectionId) {
             super(why.text(), null, false, false);
-            this.isAtConnectionLimit = why.cause() == KnownProblem.NO_CONNECTION_LEFT;
+            this.problem = why.cause();
+            this.connectionId = connectionId;
             this.kind = kind;
             this.retry = retry;
         }
@@ -45,7 +59,15 @@ public interface DiscoveryLogin {
         }
 
         boolean isAtConnectionLimit() {
-            return isAtConnectionLimit;
+            return problem == KnownProblem.NO_CONNECTION_LEFT;
+        }
+
+        ReadingExplanation reason() {
+            return new ReadingExplanation(String.valueOf(getMessage()), problem);
+        }
+
+        long connectionId() {
+            return connectionId;
         }
 
         ReconnectPolicy retryPolicy() {

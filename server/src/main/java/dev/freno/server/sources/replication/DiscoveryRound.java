@@ -163,7 +163,8 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
                         failure.kind(),
                         seed + " refuses new connections (" + failure.detail() + "), so freno cannot tell whether"
                                 + " that address still leads to the same cluster. Let the account log in there,"
-                                + " or give freno the new password",
+                                + " or give freno the new password. If wrong passwords can lock the account, freno"
+                                + " tries the same password again only after a restart",
                         "",
                         true);
     }

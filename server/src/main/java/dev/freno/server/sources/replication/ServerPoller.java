@@ -3,11 +3,15 @@ package dev.freno.server.sources.replication;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.Secret;
 import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.net.AbortedLoginBackoff;
+import dev.freno.server.net.LoginRenewal;
 import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.net.ServerLoginProvider;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.topology.ServerIdentity;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
@@ -15,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -31,12 +36,6 @@ import org.jspecify.annotations.Nullable;
 final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable {
     /** The time limit for a login, and for each query. */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
-
-    /**
-     * For how long a connection is kept if its address may move to another server. With the pause between two rounds and
-     * one {@link #TIMEOUT}, freno notices a move within ten seconds.
-     */
-    private static final Duration MAX_CONNECTION_AGE = Duration.ofSeconds(6);
 
     private static final Duration PAUSE_AFTER_TIMEOUT = Duration.ofSeconds(15);
     private static final int MAX_PARALLEL_POLLS = 32;
@@ -97,7 +96,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
                 .flatMap(report -> report.sources().stream());
         Stream.concat(seeds.stream(), sources)
                 .flatMap(address -> Stream.ofNullable(sessions.get(address)))
-                .filter(session -> nowNanos - session.loginNanos >= MAX_CONNECTION_AGE.toNanos())
+                .filter(session -> session.renewal != null && session.renewal.isDue(nowNanos))
                 .forEach(session -> session.isRenewalDue = true);
     }
 
@@ -151,7 +150,8 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
 
     /**
      * Returns since when an address that has answered before rejects freno's account, even if an older connection still
-     * gives reports; otherwise null. A connection limit does not count, because busy servers reach theirs.
+     * gives reports; otherwise null. A connection limit does not count, because busy servers reach theirs. Nor does
+     * a rejection by the very server of the older connection, as after a change of the password.
      */
     @Nullable PollFailure rejectionOf(InstanceKey address) {
         Session session = polledInRound.get(address);
@@ -169,12 +169,12 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         private final RetryTimer nextLogin = new RetryTimer();
         private final AbortedLoginBackoff abortedLogins = new AbortedLoginBackoff();
         private @Nullable SqlConnection connection;
+        private @Nullable LoginRenewal renewal;
         private @Nullable R report;
         private @Nullable PollFailure failure;
         private @Nullable PollFailure rejection;
         private boolean hasEverAnswered;
         private boolean isRenewalDue;
-        private long loginNanos;
         private long attemptStartNanos;
         private long attemptEndNanos;
 
@@ -191,42 +191,61 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         void poll() {
             attemptStartNanos = moments.now().nanos();
             boolean mayLogIn = nextLogin.isDue(attemptStartNanos) && abortedLogins.isLoginDue(attemptStartNanos);
-            if (mayLogIn && report != null && report.lacksPrivilege()) {
-                disconnect();
+            boolean needsNewLogin = isRenewalDue || (report != null && report.lacksPrivilege());
+            if (mayLogIn && needsNewLogin && connection != null && renewal != null) {
+                renewConnection(connection, renewal);
             }
             // A kept connection may have broken in a restart of the server, so a second attempt follows at once.
             boolean hadConnection = connection != null;
-            boolean isReachable = !(hadConnection && mayLogIn && isRenewalDue) || renewConnection();
-            if (isReachable && (hadConnection || mayLogIn) && !readReport() && hadConnection) {
+            if ((hadConnection || mayLogIn) && !readReport() && hadConnection) {
                 readReport();
             }
             attemptEndNanos = moments.now().nanos();
         }
 
-        /**
-         * Replaces the connection, and returns false if the address is unreachable. The old connection stays if the server
-         * refuses a new one, so that discovery goes on while the server is at {@code max_connections}.
-         */
-        private boolean renewConnection() {
+        /** Replaces the connection if a new login succeeds. A DNS outage or a full proxy must not end a working one. */
+        private void renewConnection(SqlConnection working, LoginRenewal attempts) {
+            isRenewalDue = false;
+            if (!attempts.tryBeginLogin(readPassword(), attemptStartNanos)) {
+                return;
+            }
+            OptionalLong idBefore = working.readNewestConnectionId();
             try {
                 var _ = logIn();
             } catch (DiscoveryLogin.LoginException failed) {
-                if (!failed.kind().isLoginRefused()) {
-                    recordFailure(failed.kind(), failed);
-                    return false;
+                attempts.recordFailure(failed.reason(), failed.retryPolicy());
+                boolean isSameServer = failed.connectionId() > idBefore.orElse(Long.MAX_VALUE)
+                        && failed.connectionId()
+                                <= working.readNewestConnectionId().orElse(0);
+                if (isSameServer) {
+                    rejection = null;
                 }
             }
-            return true;
+        }
+
+        /** Returns the present password of an option file or a password file; a configured one never changes. */
+        private Secret readPassword() {
+            ServerLoginProvider logins = login.logins();
+            try {
+                return logins == null ? Secret.NONE : logins.loginFor(address).password();
+            } catch (IOException unusableFile) {
+                return Secret.NONE; // the login fails in the same way, and reports the file
+            }
         }
 
         private SqlConnection logIn() throws DiscoveryLogin.LoginException {
-            loginNanos = moments.now().nanos();
+            long loginNanos = moments.now().nanos();
+            Secret password = readPassword();
             isRenewalDue = false;
             nextLogin.postpone(loginNanos);
             try {
                 SqlConnection opened = login.openConnection(address, TIMEOUT, moments);
+                if (renewal != null) {
+                    renewal.recordSuccess();
+                }
                 disconnect();
                 connection = opened;
+                renewal = new LoginRenewal(address, opened, password, loginNanos);
                 rejection = null;
                 abortedLogins.recordSuccess();
                 return opened;
@@ -281,6 +300,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
             if (connection != null) {
                 connection.close();
                 connection = null;
+                renewal = null;
             }
         }
     }

@@ -4,6 +4,7 @@ import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.MySqlAccountState;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ReconnectPolicy;
@@ -42,6 +43,7 @@ final class MySqlSession extends SqlSession {
     private final TimeSource moments;
     private final AtomicLong reconnectDelayNanos;
     private long deniedSinceNanos = NEVER;
+    private @Nullable MySqlAccountState accountWhenDenied;
 
     /**
      * The state that a session shares with earlier connections and with the store's other servers.
@@ -119,6 +121,11 @@ final class MySqlSession extends SqlSession {
     }
 
     @Override
+    public boolean canAccountBeLocked() {
+        return MySqlAccountState.read(connection).canBeLocked();
+    }
+
+    @Override
     protected ServerException toServerException(SQLException error) {
         MySqlFailure failure = MySqlFailure.of(error);
         return new ServerException(failure.kind(), failure.why(), ReconnectPolicy.SOON);
@@ -132,13 +139,17 @@ final class MySqlSession extends SqlSession {
         long now = moments.now().nanos();
         if (deniedSinceNanos == NEVER) {
             deniedSinceNanos = now;
+            accountWhenDenied = MySqlAccountState.read(connection);
         }
         long delayNanos = reconnectDelayNanos.get();
         if (now - deniedSinceNanos < delayNanos) {
             return false;
         }
         reconnectDelayNanos.set(Math.min(2 * delayNanos, MAX_DENIED_RECONNECT_DELAY.toNanos()));
-        return true;
+        deniedSinceNanos = now;
+        // If the password has been changed meanwhile, the attempts to reconnect would lock the account.
+        MySqlAccountState account = MySqlAccountState.read(connection);
+        return !account.canBeLocked() || account.equals(accountWhenDenied);
     }
 
     /**

@@ -136,15 +136,16 @@ public record MySqlSettings(
     @Override
     public SqlConnection openConnection(InstanceKey server, Duration timeout, TimeSource moments)
             throws LoginException {
-        MySqlFailure failure;
         try {
             return newLogin(timeout, moments).connect(server);
         } catch (IOException unreachable) {
-            failure = MySqlFailure.of(unreachable);
+            MySqlFailure failure = MySqlFailure.of(unreachable);
+            throw new LoginException(failure.kind(), failure.why(), failure.retry());
         } catch (SQLException refused) {
-            failure = MySqlFailure.of(refused);
+            MySqlFailure failure = MySqlFailure.of(refused);
+            throw new LoginException(
+                    failure.kind(), failure.why(), failure.retry(), MySqlFailure.connectionIdOf(refused));
         }
-        throw new LoginException(failure.kind(), failure.why(), failure.retry());
     }
 
     private MySqlConnector newLogin(Duration deadline, TimeSource moments) {

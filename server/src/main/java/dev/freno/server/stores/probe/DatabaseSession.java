@@ -67,6 +67,11 @@ public interface DatabaseSession extends AutoCloseable {
         return true;
     }
 
+    /** Returns whether logins with a wrong password can lock the session's account. */
+    default boolean canAccountBeLocked() {
+        return false;
+    }
+
     /** Closes the connection without waiting for the server. */
     @Override
     void close();

@@ -65,6 +65,17 @@ public final class PostgresServer extends DatabaseServer {
         awaitExit();
     }
 
+    /** Copies the data directory of this stopped server, like a snapshot of its disk. */
+    public void takeSnapshot() {
+        files.runProgram("cp", "-a", data.toString(), data + ".snapshot");
+    }
+
+    /** Replaces the data directory of this stopped server with the copy that {@link #takeSnapshot} has made. */
+    public void restoreSnapshot() {
+        files.runProgram("mv", data.toString(), data + ".replaced");
+        files.runProgram("mv", data + ".snapshot", data.toString());
+    }
+
     /** Pauses WAL replay on this standby, which continues to receive WAL. */
     public void pauseReplay() {
         execute("SELECT pg_wal_replay_pause()");

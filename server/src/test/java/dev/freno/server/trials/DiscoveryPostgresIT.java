@@ -307,4 +307,33 @@ class DiscoveryPostgresIT {
             node.awaitAllowed();
         }
     }
+
+    /** After a restore to before a failover, jobs waited for the standby that was the primary again. */
+    @Test
+    void clusterThatIsRestoredToBeforeAFailoverIsWatchedAgain() {
+        try (PostgresCluster cluster = startCluster(1)) {
+            PostgresServer first = cluster.primary();
+            PostgresServer second = cluster.standby(0);
+            first.execute("alter system set cluster_name = 'primary'");
+            cluster.servers().forEach(PostgresServer::stop);
+            cluster.servers().forEach(PostgresServer::takeSnapshot);
+            second.start();
+            cluster.promote(0);
+            first.replicateFrom(second.port());
+            try (SeededNode node = SeededNode.ofPostgres(directory, first.address() + "\", \"" + second.address())) {
+                node.awaitHost("standby.primary");
+                node.awaitAllowed();
+
+                cluster.servers().forEach(PostgresServer::stop);
+                cluster.servers().forEach(PostgresServer::restoreSnapshot);
+                cluster.servers().forEach(PostgresServer::start);
+                node.awaitHost("standby.standby0");
+                node.awaitAllowed();
+
+                second.pauseReplay();
+                first.execute("insert into t values (1)");
+                node.awaitRefusal("standby.standby0");
+            }
+        }
+    }
 }

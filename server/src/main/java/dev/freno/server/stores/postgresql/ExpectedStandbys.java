@@ -104,6 +104,24 @@ final class ExpectedStandbys {
         }
     }
 
+    /**
+     * Follows a cluster that was restored from snapshots of before a failover, so that the primary and a standby have
+     * swapped roles again. A former primary that has merely returned has no such standby, and changes nothing.
+     */
+    void followRestoreToEarlierTimeline(String primaryTimeline, FormerStandby primary, Set<InstanceKey> connected) {
+        if (connected.isEmpty() || primaryTimeline.compareTo(systemIdAndTimeline) >= 0) {
+            return;
+        }
+        boolean hasUnexpectedStandby = !connectedNanos.keySet().containsAll(connected);
+        boolean haveSwappedRoles = hasUnexpectedStandby
+                && !isNameShared(primary.probableName())
+                && connectedNanos.remove(primary.probableName()) != null;
+        if (haveSwappedRoles || connected.containsAll(connectedNanos.keySet())) {
+            // The next promotion reuses the number of the abandoned timeline.
+            finishPromotion(primaryTimeline);
+        }
+    }
+
     private void finishPromotion(String primaryTimeline) {
         systemIdAndTimeline = primaryTimeline;
         promotionCandidates = null;

@@ -302,6 +302,7 @@ final class StandbyLagReader {
         }
         Set<InstanceKey> connected =
                 StandbyNames.numberAll(live.stream().map(WalSender::name).toList());
+        expected.followRestoreToEarlierTimeline(systemIdAndTimeline, primary, connected);
         Map<InstanceKey, StandbyOrSlotReading> missing = new HashMap<>();
         expected.findMissing(connected, systemIdAndTimeline, askedNanos)
                 .forEach((name, lastNanos) ->

@@ -317,4 +317,13 @@ class StandbyLagReaderTest {
                 .extracting(StandbyNames::sharedNameOf)
                 .containsExactly(standby("db"), standby("db"));
     }
+
+    /** After a restore to before a failover, jobs waited for the standby that was the primary again. */
+    @Test
+    void restoredPrimaryIsNotMissingOnceItsFormerStandbyStreamsFromIt() {
+        AtomicReference<KnownStandbys> saved = restore("7/2", "10.0.0.1", "c");
+        assertThat(readPrimary(0, "1", 10)).containsOnlyKeys(standby("10.0.0.1"), standby("c"));
+        assertThat(readPrimary(1, "1", 10, "b 7 a 10 10 t")).containsOnlyKeys(standby("b"), standby("c"));
+        assertThat(saved.get().systemIdAndTimeline()).isEqualTo("7/1");
+    }
 }

@@ -126,6 +126,15 @@ final class MySqlSession extends SqlSession {
     }
 
     @Override
+    protected String serverFingerprintQuery() {
+        // MariaDB has no UUID, so the time of its start tells equal pods apart.
+        return dialect.isMariaDb()
+                ? "select concat_ws(' ', @@hostname, @@port, unix_timestamp() - variable_value)"
+                        + " from information_schema.global_status where variable_name = 'UPTIME'"
+                : "select concat_ws(' ', @@hostname, @@port, @@server_uuid)";
+    }
+
+    @Override
     protected ServerException toServerException(SQLException error) {
         MySqlFailure failure = MySqlFailure.of(error);
         return new ServerException(failure.kind(), failure.why(), ReconnectPolicy.SOON);

@@ -178,6 +178,11 @@ final class PostgresSession extends SqlSession {
     }
 
     @Override
+    protected String serverFingerprintQuery() {
+        return "select extract(epoch from pg_postmaster_start_time())";
+    }
+
+    @Override
     protected ServerException toServerException(SQLException error) {
         return PostgresLogin.toServerException(error);
     }

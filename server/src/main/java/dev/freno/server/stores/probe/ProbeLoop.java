@@ -47,6 +47,9 @@ public final class ProbeLoop implements Runnable {
     private final ProbeThreads threads;
     private final TimeSource moments;
     private final Backoff backoff;
+    /** Whether no host discovery would notice that the address has moved to another server. */
+    private final boolean isStaticAddress;
+
     private final AtomicLong wakeAtNanos = new AtomicLong(NEVER);
     private volatile boolean isOpen = true;
     private volatile boolean isRetryRequested;
@@ -55,6 +58,7 @@ public final class ProbeLoop implements Runnable {
     private volatile @Nullable Thread thread;
 
     private @Nullable DatabaseSession session;
+    private @Nullable MovedAddressDetector moveDetector;
     /**
      * The previous database session, if it broke. The server may still be running that session's query, which is then
      * killed on reconnect.
@@ -98,13 +102,15 @@ public final class ProbeLoop implements Runnable {
             ServerSettings.DatabaseConnector connector,
             ProbeThreads threads,
             TimeSource moments,
-            Backoff backoff) {
+            Backoff backoff,
+            boolean isStaticAddress) {
         this.server = server;
         this.store = store;
         this.connector = connector;
         this.threads = threads;
         this.moments = moments;
         this.backoff = backoff;
+        this.isStaticAddress = isStaticAddress;
     }
 
     public InstanceKey server() {
@@ -168,7 +174,7 @@ public final class ProbeLoop implements Runnable {
             DatabaseSession connected = session;
             if (connected == null) {
                 connected = connect(beganNanos);
-            } else if (isReconnectRequested || hasDnsAddressChanged(connected)) {
+            } else if (isReconnectRequested || hasDnsAddressChanged(connected) || hasAddressMoved(connected)) {
                 disconnect();
                 return AT_ONCE;
             }
@@ -275,9 +281,22 @@ public final class ProbeLoop implements Runnable {
     private void disconnect() {
         DatabaseSession former = session;
         session = null;
+        moveDetector = null;
         if (former != null) {
             former.close();
         }
+    }
+
+    /** Returns whether a proxy at the server's address now forwards new connections to another server. */
+    private boolean hasAddressMoved(DatabaseSession connected) throws ServerException {
+        if (moveDetector == null && isStaticAddress && hasCompletedRound && connected instanceof SqlSession working) {
+            moveDetector = new MovedAddressDetector(server, working, connector, threads, connectedNanos);
+        }
+        boolean hasMoved = moveDetector != null && moveDetector.hasAddressMoved(now());
+        if (hasMoved) {
+            LOG.info("{} leads to another server now", server);
+        }
+        return hasMoved;
     }
 
     /** Returns whether the server's host name no longer resolves to the connected address, as after a DNS failover. */

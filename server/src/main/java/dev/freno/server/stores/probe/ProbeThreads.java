@@ -38,6 +38,9 @@ public class ProbeThreads implements AutoCloseable {
      */
     private static final long RETRY_NANOS = Duration.ofMillis(2).toNanos();
 
+    /** The shortest time between two of the node's logins that only test whether an address has moved. */
+    private static final long RENEWAL_NANOS = Duration.ofMillis(100).toNanos();
+
     /** The CPU time to budget for one probe when thousands of servers are probed. */
     private static final long PROBE_CPU_NANOS = 150_000;
 
@@ -74,6 +77,7 @@ public class ProbeThreads implements AutoCloseable {
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicLong connectNanos = new AtomicLong();
     private final AtomicLong retryNanos = new AtomicLong();
+    private final AtomicLong renewalNanos = new AtomicLong();
     private final LoginQueue logins = new LoginQueue();
     private final LoginQueue retries = new LoginQueue();
     private final Map<InstanceKey, UnresponsivePeriod> unresponsiveServers = new ConcurrentHashMap<>();
@@ -151,6 +155,11 @@ public class ProbeThreads implements AutoCloseable {
         long now = moments.now().nanos();
         long step = isRetry ? RETRY_NANOS : CONNECT_NANOS;
         return (isRetry ? retryNanos : connectNanos).accumulateAndGet(now, (last, at) -> Math.max(last + step, at));
+    }
+
+    /** Reserves the next slot for a login of a {@link MovedAddressDetector}, and returns its instant. */
+    long reserveRenewalSlot() {
+        return renewalNanos.accumulateAndGet(moments.now().nanos(), (last, at) -> Math.max(last + RENEWAL_NANOS, at));
     }
 
     /**

@@ -25,6 +25,18 @@ public abstract class SqlSession implements DatabaseSession {
     /** Returns whether a failure can only be cured by reconnecting, although the connection is still open. */
     protected abstract boolean needsReconnect(ServerException failure);
 
+    /** Returns a query for one text that differs between any two running servers, even copies of one image. */
+    protected abstract String serverFingerprintQuery();
+
+    /** Reads the text that identifies the server; empty if the server rejects the query. */
+    final String readServerFingerprint() throws ServerException {
+        return runQuery(() -> connection.query(serverFingerprintQuery()).firstRowText(0), _ -> "");
+    }
+
+    final SqlConnection connection() {
+        return connection;
+    }
+
     @Override
     public final InetAddress address() {
         return connection.address();

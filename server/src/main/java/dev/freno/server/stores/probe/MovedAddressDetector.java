@@ -1,0 +1,93 @@
+package dev.freno.server.stores.probe;
+
+import dev.freno.core.reading.ReadingExplanation;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.Secret;
+import dev.freno.server.net.LoginRenewal;
+import dev.freno.server.net.ReconnectPolicy;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices that a configured address, such as a Kubernetes Service, leads to another server than a probe's connection
+ * does. It logs in on a separate thread, because a login that hangs must not delay the probes.
+ *
+ * <p>One instance per connection, used by that connection's probe loop.
+ */
+final class MovedAddressDetector {
+    private static final long NO_SLOT = Long.MAX_VALUE;
+
+    private final InstanceKey server;
+    private final ServerSettings.DatabaseConnector connector;
+    private final ProbeThreads threads;
+    private final String connectedServer;
+    private final LoginRenewal renewal;
+    private long slotNanos = NO_SLOT;
+    private @Nullable CompletableFuture<String> serverAtAddress;
+
+    MovedAddressDetector(
+            InstanceKey server,
+            SqlSession working,
+            ServerSettings.DatabaseConnector connector,
+            ProbeThreads threads,
+            long loginNanos)
+            throws ServerException {
+        this.server = server;
+        this.connector = connector;
+        this.threads = threads;
+        this.connectedServer = working.readServerFingerprint();
+        // The password need not be compared, because a changed configuration builds a new store.
+        this.renewal = new LoginRenewal(server, working.connection(), Secret.NONE, loginNanos);
+    }
+
+    /** Starts a new login if one is due, and returns whether the previous one has reached another server. */
+    boolean hasAddressMoved(long nowNanos) {
+        CompletableFuture<String> login = serverAtAddress;
+        if (login == null) {
+            startLoginIfDue(nowNanos);
+            return false;
+        }
+        if (!login.isDone()) {
+            return false;
+        }
+        serverAtAddress = null;
+        if (login.isCompletedExceptionally()) {
+            recordFailure(login.exceptionNow());
+            return false;
+        }
+        renewal.recordSuccess();
+        return !login.resultNow().isEmpty() && !login.resultNow().equals(connectedServer);
+    }
+
+    private void startLoginIfDue(long nowNanos) {
+        if (connectedServer.isEmpty() || !renewal.isDue(nowNanos)) {
+            return;
+        }
+        slotNanos = slotNanos == NO_SLOT ? threads.reserveRenewalSlot() : slotNanos;
+        if (nowNanos < slotNanos) {
+            return;
+        }
+        slotNanos = NO_SLOT;
+        if (renewal.tryBeginLogin(Secret.NONE, nowNanos)) {
+            CompletableFuture<String> login = new CompletableFuture<>();
+            serverAtAddress = login;
+            Thread.ofVirtual().name("freno-login " + server).start(() -> identifyServerAtAddress(login));
+        }
+    }
+
+    private void identifyServerAtAddress(CompletableFuture<String> result) {
+        try (SqlSession session = (SqlSession) connector.connect(server)) {
+            result.complete(session.readServerFingerprint());
+        } catch (ServerException | RuntimeException | Error failed) {
+            result.completeExceptionally(failed);
+        }
+    }
+
+    private void recordFailure(Throwable error) {
+        if (error instanceof ServerException failed) {
+            renewal.recordFailure(failed.reason(), failed.retryPolicy());
+        } else {
+            renewal.recordFailure(ReadingExplanation.of("unexpected: " + error), ReconnectPolicy.LATER);
+        }
+    }
+}

@@ -61,6 +61,9 @@ class SizeLimitsPageTest {
             |---|---|---|
             | name of an app or a store | {server.http.wire.RequestTarget#MAX_NAME_LENGTH} characters | the request is refused |
             | `wait` of one HTTP check | {server.stores.check.WaitingChecks#MAX_WAIT} | 400. To wait longer, repeat the check, as `freno wait` does |
+            | apps that take [turns](turns.md) on a store | {server.stores.turn.TurnQueue#MAX_APPS} | further apps get the answers of plain checks |
+            | checks that wait for a turn on a store | {server.stores.turn.TurnQueue#MAX_WAITING} | further checks are answered as plain ones |
+            | workers with a turn on a store | {core.turn.TurnLedger#MAX_WORKERS} | the oldest turn ends |
             | throttles of a group | {core.rules.Rules#MAX_THROTTLES}, of which the last {core.rules.Rules#RESERVED_FOR_FULL_THROTTLES} are reserved for throttles that hold an app completely, on all stores | the command is refused |
             | exemptions of a group | {core.rules.Rules#MAX_EXEMPTIONS} | the command is refused |
             | skipped hosts of a group | {core.rules.Rules#MAX_SKIPPED_HOSTS} | the command is refused |

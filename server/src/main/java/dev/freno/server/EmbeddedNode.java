@@ -10,7 +10,7 @@ import dev.freno.server.http.check.InProcessCheckApi;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.stores.NodeGroupEventDispatcher;
 import dev.freno.server.stores.check.IdleStoreSettings;
-import dev.freno.server.stores.check.WaitingChecks;
+import dev.freno.server.stores.check.TurnChecks;
 import dev.freno.server.stores.report.StoreListener;
 import dev.freno.server.stores.report.StoreReport;
 import dev.freno.server.stores.topology.ServerStatus;
@@ -51,8 +51,7 @@ public final class EmbeddedNode implements AutoCloseable {
                         events,
                         moments),
                 shutdown);
-        checks = new InProcessCheckApi(
-                core.checker(), shutdown.add("waiting checks", new WaitingChecks(core.checker())));
+        checks = new InProcessCheckApi(core.checker(), shutdown.add("waiting checks", new TurnChecks(core.checker())));
         groupToStores.leadershipChanged(true);
     }
 

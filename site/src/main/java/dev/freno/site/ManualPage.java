@@ -39,6 +39,7 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("While a job runs", "docs/jobs.md", "See and stop a job"),
             new ManualPage("While a job runs", "docs/troubleshooting.md", "Troubleshoot a job"),
             new ManualPage("Throttle jobs", "docs/clients.md", "Your own code"),
+            new ManualPage("Throttle jobs", "docs/turns.md", "Many workers and turns"),
             new ManualPage("Throttle jobs", "docs/queues.md", "Queues"),
             new ManualPage("Throttle jobs", "docs/java.md", "Java and Spring"),
             new ManualPage("Throttle jobs", "docs/tools.md", "gh-ost and other tools"),

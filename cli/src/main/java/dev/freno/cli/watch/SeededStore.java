@@ -6,6 +6,7 @@ import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.TurnSettings;
 import dev.freno.server.FrenoServer;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
@@ -63,7 +64,9 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
                 ? named
                 : Stream.concat(Stream.of(database.url().server()), named.stream())
                         .toList();
-        StoreDefinition store = new StoreDefinition(database, JOB_STORE, hosts, options);
+        // The primary never limits a single worker, so its sessions need not be counted.
+        StoreDefinition store =
+                new StoreDefinition(database, JOB_STORE, hosts, options).withTurns(TurnSettings.Mode.REPLICAS);
         if (runsDiscovery) {
             store.withHostsAsSeeds().withoutGaleraNodes();
         }

@@ -3,6 +3,7 @@ package dev.freno.cli.watch;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.TurnSettings;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.StoreConfig;
@@ -11,6 +12,7 @@ import dev.freno.server.sources.ReplicationFindings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,6 +60,12 @@ final class StoreDefinition {
      */
     StoreDefinition withFixedPrimary() {
         cluster.put("Primary", database.url().server().toString());
+        return this;
+    }
+
+    /** Sets the key {@code Turns}. */
+    StoreDefinition withTurns(TurnSettings.Mode mode) {
+        cluster.put("Turns", mode.name().toLowerCase(Locale.ROOT));
         return this;
     }
 

@@ -20,9 +20,10 @@ public record StoreSpec(
      * @param required other stores that must also be healthy, each by its own thresholds
      * @param recovery the condition for allowing writes again after a refusal; null allows them at once
      * @param fallback whether this store answers checks for unconfigured store names of its type
+     * @param turns whether the store gives turns, and to which plain checks
      */
     public record CheckPolicy(
-            List<StoreKey> required, @Nullable RecoveryPeriod recovery, boolean fallback) {
+            List<StoreKey> required, @Nullable RecoveryPeriod recovery, boolean fallback, TurnSettings turns) {
         /**
          * The default policy: the store depends on no other store, has no recovery period, and is not a fallback for
          * unconfigured store names.
@@ -31,6 +32,11 @@ public record StoreSpec(
 
         public CheckPolicy {
             required = List.copyOf(required);
+        }
+
+        /** Creates a policy with the default settings for turns. */
+        public CheckPolicy(List<StoreKey> required, @Nullable RecoveryPeriod recovery, boolean fallback) {
+            this(required, recovery, fallback, TurnSettings.DEFAULT);
         }
     }
 

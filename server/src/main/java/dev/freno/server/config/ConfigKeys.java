@@ -102,6 +102,8 @@ public final class ConfigKeys {
                 MetricIsAge | boolean | false | rare | whether your own `select` returns an age, which [cannot grow faster than the clock](lag.md#what-a-200-proves)
                 ThrottleThreshold | number from 0 | | original, guards | the highest value of the metric at which apps may write. For the lag, give seconds or a duration such as `"500ms"`; the default is 1. For your own query, the default is 0
                 Watch | boolean | false | | record the metric, but never refuse writes because of its value. On by default for the metric `snapshot`, and for `busy` without a threshold
+                Turns | `on`, `replicas`, `off` | "on" | | whether workers take [turns](turns.md); with `replicas`, the load on the primary does not limit the turns
+                TurnApps | list of strings | [] | | apps whose plain checks [take turns by a delayed answer](turns.md#the-originals-ruby-gem)
                 Foresight | boolean | false | guards, rare | refuse writes when the lag is [about to pass the threshold](lag.md#foresight)
                 ProbeIntervalMillis | integer, 1–60000 | 50 | rare | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#queries)
                 MaxProbeMillis | integer, 0–60000 | 500 | rare | probe interval for hosts whose lag is [far below the threshold](lag.md#how-often-hosts-are-asked); 0 turns this slower probing off

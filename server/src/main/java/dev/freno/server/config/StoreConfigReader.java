@@ -1,11 +1,13 @@
 package dev.freno.server.config;
 
+import dev.freno.core.rules.AppName;
 import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
+import dev.freno.core.store.TurnSettings;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.config.StoreKind.DatabaseSettings;
 import dev.freno.server.config.StoreKind.MetricDefaults;
@@ -158,6 +160,7 @@ final class StoreConfigReader {
         readIgnoreRules(all);
         readIgnoredHosts(all);
         all.readInt("JoinGraceSeconds");
+        readTurnSettings(all);
         readHttpCheck(all);
         var _ = plugins.readFeatureSettings(feature -> feature.readStoreSettings(all));
         HostDiscoverySettings.validateDefaults(all);
@@ -222,6 +225,7 @@ final class StoreConfigReader {
         long joinGraceNanos =
                 Duration.ofSeconds(store.readInt("JoinGraceSeconds")).toNanos();
         StoreSpec.RecoveryPeriod recovery = readRecovery(store, specs);
+        TurnSettings turns = readTurnSettings(store);
         if (name.isEmpty() || specs.isEmpty()) {
             return null;
         }
@@ -230,9 +234,15 @@ final class StoreConfigReader {
                 .filter(other -> !other.isEmpty())
                 .map(other -> new StoreKey(kind.type(), other))
                 .toList();
-        StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(others, recovery, isFallback);
+        StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(others, recovery, isFallback, turns);
         StoreSpec spec = new StoreSpec(new StoreKey(kind.type(), name), specs, ignore, joinGraceNanos, policy);
         return new StoreConfig(spec, settings, probe, source, ignored, httpCheck, signals, features);
+    }
+
+    private static TurnSettings readTurnSettings(ConfigSection store) {
+        return new TurnSettings(
+                store.readEnum("Turns", TurnSettings.Mode.class),
+                Set.copyOf(store.readList("TurnApps", AppName::normalize)));
     }
 
     private static ProbeSettings readProbeSettings(ConfigSection store) {

@@ -12,7 +12,7 @@ import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.http.wire.ResponseMemoryBudget;
 import dev.freno.server.net.ByteBudget;
-import dev.freno.server.stores.check.WaitingChecks;
+import dev.freno.server.stores.check.TurnChecks;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -55,7 +55,7 @@ public final class HttpApi {
     final HttpFailureLog failureLog;
     final ResponseMemoryBudget responseBudget = new ResponseMemoryBudget();
     final ByteBudget largeBodies = new ByteBudget(MAX_LARGE_BODIES);
-    final WaitingChecks waitingChecks;
+    final TurnChecks waitingChecks;
     final ForwardingProtocol nodeProtocol;
     final LeaderForwarder forwarder;
     final RouteTable routes;
@@ -71,7 +71,7 @@ public final class HttpApi {
         Group group = parts.group();
         TimeSource moments = parts.moments();
         this.failureLog = new HttpFailureLog(moments);
-        this.waitingChecks = new WaitingChecks(parts.checker());
+        this.waitingChecks = new TurnChecks(parts.checker());
         this.nodeProtocol = new ForwardingProtocol(
                 group, config.group().secrets(), config.web().tls(), moments);
         this.forwarder = new LeaderForwarder(

@@ -239,7 +239,7 @@ final class HttpEventLoop extends VerticleBase {
                 });
             } else {
                 context.requireAccessToApp(check.app());
-                answer = checks.answerCheck(check, CheckUrlParser.parseWaitTime(target), context)
+                answer = checks.answerCheck(check, CheckUrlParser.parseOptions(target), context)
                         .map(response -> {
                             writeResponse(request, response);
                             return response;

@@ -292,10 +292,14 @@ final class ProbedServers {
             case REPLICAS ->
                 listed.contains(server)
                         && (!roles().isPrimaryWithoutLag(server) || countsPrimaryInLagMetric(server, metric));
-            case PRIMARY -> roles().isPrimary(server) || isStandaloneServer(server);
+            case PRIMARY -> isPrimaryOrStandalone(server);
             case FOLLOWERS -> roles().isPrimary(server);
             case ELSEWHERE -> false;
         };
+    }
+
+    boolean isPrimaryOrStandalone(InstanceKey server) {
+        return roles().isPrimary(server) || isStandaloneServer(server);
     }
 
     /**

@@ -12,8 +12,10 @@ import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.http.wire.RequestTarget;
+import dev.freno.server.stores.check.CheckOptions;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.WaitingChecks;
+import dev.freno.server.stores.check.TurnChecks;
+import dev.freno.server.stores.turn.TurnAnswer;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
@@ -38,14 +40,14 @@ public final class CheckHandler {
 
     private final NodeComponents node;
     private final Checker checker;
-    private final WaitingChecks waitingChecks;
+    private final TurnChecks waitingChecks;
     private final LeaderForwarder forwarder;
     private final CheckLatencySampler timer;
 
     /**
      * Creates the check handler of one event loop. All event loops share {@code waitingChecks} and {@code forwarder}.
      */
-    public CheckHandler(NodeComponents node, WaitingChecks waitingChecks, LeaderForwarder forwarder) {
+    public CheckHandler(NodeComponents node, TurnChecks waitingChecks, LeaderForwarder forwarder) {
         this.node = node;
         this.checker = node.checker();
         this.waitingChecks = waitingChecks;
@@ -56,20 +58,20 @@ public final class CheckHandler {
     /**
      * Answers a check at once, or within a bounded time if the client is willing to wait until the app may write.
      *
-     * @param wait how long the client is willing to wait for the check to be allowed
      * @return fails with {@link RequestRejectedException} if the request is too long to be forwarded to the leader, and otherwise only
      *     because of a bug
      */
-    public Future<HttpAnswer> answerCheck(CheckRequest request, Duration wait, RequestContext context) {
+    public Future<HttpAnswer> answerCheck(CheckRequest request, CheckOptions options, RequestContext context) {
         CheckRequest check = checker.resolveFallbackStore(request);
+        Duration wait = waitingChecks.waitTime(check, options);
         long untilNanos = checker.now().nanos() + wait.toNanos();
         if (wait.isZero()) {
             long startNanos = timer.startSample();
-            return answerCheck(check, checker.newConstantRandomGenerator(), untilNanos, false, context)
+            return answerCheck(check, options, checker.newConstantRandomGenerator(), untilNanos, false, context)
                     .onSuccess(done -> timer.finishSample(startNanos));
         }
         context.client().suspendIdleTimeout();
-        return answerCheck(check, checker.newConstantRandomGenerator(), untilNanos, false, context)
+        return answerCheck(check, options, checker.newConstantRandomGenerator(), untilNanos, false, context)
                 .onComplete(done -> context.client().resumeIdleTimeout());
     }
 
@@ -81,7 +83,12 @@ public final class CheckHandler {
      * @param wasForwarded whether forwarding of this check has already been attempted
      */
     private Future<HttpAnswer> answerCheck(
-            CheckRequest check, RandomGenerator draw, long untilNanos, boolean wasForwarded, RequestContext context) {
+            CheckRequest check,
+            CheckOptions options,
+            RandomGenerator draw,
+            long untilNanos,
+            boolean wasForwarded,
+            RequestContext context) {
         HttpServerRequest request = context.request();
         ContextInternal loop = ((HttpServerRequestInternal) request).context();
 
@@ -93,9 +100,9 @@ public final class CheckHandler {
                 ForwardingProtocol.sendHttp103EarlyHints(request);
             }
         });
-        CompletionStage<CheckVerdict> decided =
-                waitingChecks.answerCheck(check, draw, context.sender().client(), untilNanos, onWait);
-        return Future.fromCompletionStage(decided, loop).compose(verdict -> {
+        CompletionStage<TurnAnswer> decided =
+                waitingChecks.answerCheck(check, options, draw, context.sender().client(), untilNanos, onWait);
+        return Future.fromCompletionStage(decided, loop).compose(answer -> {
             if (context.isClosedOrAnswered()) {
                 return CLIENT_GONE;
             }
@@ -104,10 +111,10 @@ public final class CheckHandler {
             // This node may have gained and lost leadership since it first forwarded the check. Forward the check again
             // only if at least half of the timeout for finding a leader remains.
             boolean isLate = nowNanos >= untilNanos + LeaderForwarder.LEADER_SEARCH_TIMEOUT.toNanos() / 2;
-            if (!(verdict instanceof CheckVerdict.NoLeader)
+            if (!(answer.verdict() instanceof CheckVerdict.NoLeader)
                     || !forwarder.mayForward(request)
                     || (wasForwarded && isLate)) {
-                return Future.succeededFuture(countCheckAndRespond(check, verdict, context));
+                return Future.succeededFuture(countCheckAndRespond(check, options, answer, context));
             }
             return forwarder
                     .forward(AccessLevel.ASK, RequestTarget.pathAndQuery(request.uri()), remainingWait, context)
@@ -117,11 +124,11 @@ public final class CheckHandler {
                                 case ForwardingResult.LeaderAnswered answered ->
                                     Future.succeededFuture(answered.answer());
                                 case ForwardingResult.BecameLeader _ ->
-                                    answerCheck(check, draw, untilNanos, true, context);
+                                    answerCheck(check, options, draw, untilNanos, true, context);
                                 case ForwardingResult.NoLeader _,
                                         ForwardingResult.TooManyRequests _,
                                         ForwardingResult.OutcomeUnknown _ ->
-                                    Future.succeededFuture(countCheckAndRespond(check, verdict, context));
+                                    Future.succeededFuture(countCheckAndRespond(check, options, answer, context));
                             });
         });
     }
@@ -130,12 +137,18 @@ public final class CheckHandler {
      * Counts a check in the metrics, records its app for {@code /recent-apps}, and builds the HTTP response.
      * {@link FastCheckHandler} has its own version of these steps.
      */
-    private HttpAnswer countCheckAndRespond(CheckRequest check, CheckVerdict verdict, RequestContext context) {
+    private HttpAnswer countCheckAndRespond(
+            CheckRequest check, CheckOptions options, TurnAnswer answer, RequestContext context) {
+        CheckVerdict verdict = answer.verdict();
         HttpServerRequest request = context.request();
         boolean isHead = HttpMethod.HEAD.equals(request.method());
         boolean wantsLoad = CheckUrlParser.hasLoadParameter(request.uri());
         Moment now = checker.now();
-        node.counters().checkCounters().count(check, verdict);
+        // Waiting for a turn is normal, and must not appear as a refusal in the metrics or in the history.
+        boolean lacksTurn = answer instanceof TurnAnswer.NoTurn;
+        if (!lacksTurn && !options.isDone()) {
+            node.counters().checkCounters().count(check, verdict);
+        }
         if (!check.app().isEmpty()) {
             String origin = context.client()
                     .forwardedForHeaderOrRemoteAddress(request.getHeader(ForwardingProtocol.FORWARDED_FOR));
@@ -151,7 +164,7 @@ public final class CheckHandler {
         ForwardingProtocol.putLeadershipHeader(request, isLeader, node.group());
 
         Map<CharSequence, String> headers = new LinkedHashMap<>();
-        int retryAfter = checker.retryAfterSeconds(check, verdict, now);
+        int retryAfter = lacksTurn ? 1 : checker.retryAfterSeconds(check, verdict, now);
         if (retryAfter > 0) {
             headers.put(HttpHeaderNames.RETRY_AFTER, Integer.toString(retryAfter));
         }
@@ -162,8 +175,8 @@ public final class CheckHandler {
             // load rises. The JSON body also reports 0.
             headers.put(ForwardingProtocol.LOAD, "0.0");
         }
-        int status = VerdictFormatter.httpStatus(verdict).code();
+        int status = VerdictFormatter.httpStatus(answer).code();
         return new HttpAnswer(
-                status, HttpAnswer.JSON, isHead ? null : VerdictFormatter.jsonBody(status, verdict, check), headers);
+                status, HttpAnswer.JSON, isHead ? null : VerdictFormatter.jsonBody(answer, check), headers);
     }
 }

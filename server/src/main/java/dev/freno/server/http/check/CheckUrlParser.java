@@ -4,6 +4,7 @@ import dev.freno.core.check.CheckRequest;
 import dev.freno.server.http.wire.RequestParameters;
 import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.http.wire.RequestTarget;
+import dev.freno.server.stores.check.CheckOptions;
 import dev.freno.server.stores.check.WaitingChecks;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,8 @@ public final class CheckUrlParser {
 
     private static final String WAIT = "wait";
     private static final String LOAD = "load";
+    private static final String WORKER = "worker";
+    private static final String DONE = "done";
 
     private CheckUrlParser() {}
 
@@ -67,20 +70,27 @@ public final class CheckUrlParser {
         }
     }
 
-    /** Returns the {@code wait} parameter: how long the client waits for the check to be allowed. Zero if absent. */
-    public static Duration parseWaitTime(String target) throws RequestRejectedException {
-        String wait = RequestTarget.queryParameter(target, RequestTarget.indexOfPathEnd(target), WAIT);
-        return wait == null ? Duration.ZERO : RequestParameters.parseWaitTime(wait, WaitingChecks.MAX_WAIT);
+    /** Parses the parameters {@code wait}, {@code worker} and {@code done}. */
+    public static CheckOptions parseOptions(String target) throws RequestRejectedException {
+        int end = RequestTarget.indexOfPathEnd(target);
+        String wait = RequestTarget.queryParameter(target, end, WAIT);
+        String worker = RequestTarget.queryParameter(target, end, WORKER);
+        boolean hasWorker = worker != null && !worker.isEmpty();
+        return new CheckOptions(
+                wait == null ? Duration.ZERO : RequestParameters.parseWaitTime(wait, WaitingChecks.MAX_WAIT),
+                hasWorker ? worker : null,
+                hasWorker && RequestTarget.queryParameter(target, end, DONE) != null);
     }
 
     /**
-     * Returns whether a check's URL has a {@code wait} or {@code load} parameter, valid or not.
+     * Returns whether a check's URL has a {@code wait}, {@code worker} or {@code load} parameter, valid or not.
      * {@link FastCheckHandler} leaves such checks to Vert.x.
      */
-    static boolean hasWaitOrLoadParameter(String target) throws RequestRejectedException {
+    static boolean hasSlowPathParameter(String target) throws RequestRejectedException {
         int end = RequestTarget.indexOfPathEnd(target);
         return end < target.length()
                 && (RequestTarget.queryParameterOfAnyLength(target, end, WAIT) != null
+                        || RequestTarget.queryParameterOfAnyLength(target, end, WORKER) != null
                         || RequestTarget.queryParameterOfAnyLength(target, end, LOAD) != null);
     }
 

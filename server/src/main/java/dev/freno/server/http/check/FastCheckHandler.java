@@ -152,12 +152,12 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
 
     /**
      * Decides and counts a check as {@link CheckHandler} does, and returns the encoded response. Returns null if the check
-     * must wait for fresh metric values, needs a full authentication, or must be forwarded to the leader.
+     * must wait for fresh metric values or a turn, needs a full authentication, or must be forwarded to the leader.
      */
     private @Nullable ByteBuf decideCheckAndEncodeResponse(FastPathCheckRequest plain, ByteBufAllocator buffers) {
         Checker checker = loop.node.checker();
         CheckRequest check = checker.resolveFallbackStore(plain.check);
-        if (checker.needsNewReadings(check) || !isClientAuthorized(plain)) {
+        if (checker.needsNewReadings(check) || checker.delaysPlainCheck(check) || !isClientAuthorized(plain)) {
             return null;
         }
         Moment now = checker.now();
@@ -185,6 +185,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             }
         }
         tally.addChecks(verdict);
+        checker.recordPlainCheck(check, verdict);
         loop.node
                 .counters()
                 .httpMeters()
@@ -346,7 +347,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             }
             try {
                 CheckRequest check = CheckUrlParser.parse(target);
-                return check == null || CheckUrlParser.hasWaitOrLoadParameter(target)
+                return check == null || CheckUrlParser.hasSlowPathParameter(target)
                         ? null
                         : new FastPathCheckRequest(
                                 Arrays.copyOf(from, end + headers.text().length()), head, check, headers);

@@ -2,8 +2,9 @@ package dev.freno.server.http.check;
 
 import dev.freno.core.check.CheckRequest;
 import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.stores.check.CheckOptions;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.WaitingChecks;
+import dev.freno.server.stores.check.TurnChecks;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -12,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class InProcessCheckApi {
     private final Checker checker;
-    private final WaitingChecks waiting;
+    private final TurnChecks waiting;
 
-    public InProcessCheckApi(Checker checker, WaitingChecks waiting) {
+    public InProcessCheckApi(Checker checker, TurnChecks waiting) {
         this.checker = checker;
         this.waiting = waiting;
     }
@@ -41,17 +42,14 @@ public final class InProcessCheckApi {
                 throw new IllegalArgumentException("no check: " + target);
             }
             CheckRequest check = checker.resolveFallbackStore(parsed);
+            CheckOptions options = CheckUrlParser.parseOptions(target);
             checker.recordClientRequestForLoad(check, checker.now());
-            long untilNanos =
-                    checker.now().nanos() + CheckUrlParser.parseWaitTime(target).toNanos();
-            return waiting.answerCheck(check, checker.newConstantRandomGenerator(), check.app(), untilNanos, end -> {})
-                    .thenApply(verdict -> {
-                        int status = VerdictFormatter.httpStatus(verdict).code();
-                        return new CheckReply(
-                                status,
-                                VerdictFormatter.jsonBody(status, verdict, check)
-                                        .toString());
-                    })
+            long untilNanos = checker.now().nanos() + options.waitTime().toNanos();
+            return waiting.answerCheck(
+                            check, options, checker.newConstantRandomGenerator(), check.app(), untilNanos, end -> {})
+                    .thenApply(answer -> new CheckReply(
+                            VerdictFormatter.httpStatus(answer).code(),
+                            VerdictFormatter.jsonBody(answer, check).toString()))
                     .toCompletableFuture();
         } catch (RequestRejectedException invalid) {
             return CompletableFuture.failedFuture(new IllegalArgumentException(invalid));

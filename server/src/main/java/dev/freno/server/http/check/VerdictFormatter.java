@@ -10,6 +10,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.server.events.EventText;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.SuggestedStore;
+import dev.freno.server.stores.turn.TurnAnswer;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
@@ -48,6 +49,12 @@ public final class VerdictFormatter {
                 HttpResponseStatus.TOO_MANY_REQUESTS;
             case NO_HOSTS, PROBE_FAILED, STALE -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
         };
+    }
+
+    static HttpResponseStatus httpStatus(TurnAnswer answer) {
+        return answer instanceof TurnAnswer.NoTurn
+                ? HttpResponseStatus.TOO_MANY_REQUESTS
+                : httpStatus(answer.verdict());
     }
 
     public static String messageFor(CheckReason reason) {
@@ -94,13 +101,40 @@ public final class VerdictFormatter {
      * then the details of the verdict. Keys without a value are omitted.
      */
     static Buffer jsonBody(int status, CheckVerdict verdict, CheckRequest check) {
+        return startBody(status, verdict, check).finish();
+    }
+
+    /** Builds the JSON body of the response to a check that may have asked for a turn. */
+    static Buffer jsonBody(TurnAnswer answer, CheckRequest check) {
+        int status = httpStatus(answer).code();
+        return switch (answer) {
+            case TurnAnswer.Plain(CheckVerdict verdict) -> jsonBody(status, verdict, check);
+            case TurnAnswer.Granted(CheckVerdict verdict, int reuseMillis) ->
+                startBody(status, verdict, check)
+                        .put("TurnReuseMillis", reuseMillis)
+                        .finish();
+            case TurnAnswer.NoTurn(CheckVerdict verdict) -> {
+                MetricCheckResult lag = ((CheckVerdict.MetricsVerdict) verdict).lag();
+                yield JsonWriter.startObject()
+                        .put("StatusCode", status)
+                        .put("Value", lag.value())
+                        .put("Threshold", lag.threshold())
+                        .put("Message", "Waiting for a turn")
+                        .put("MetricName", check.storeType() + '/' + check.storeName())
+                        .put("Reason", "NO_TURN")
+                        .finish();
+            }
+        };
+    }
+
+    private static JsonWriter startBody(int status, CheckVerdict verdict, CheckRequest check) {
         VerdictFormatter body = new VerdictFormatter();
         String store = check.storeType() + '/' + check.storeName();
         CheckVerdict.RequiredStoreVerdict blocker =
                 verdict instanceof CheckVerdict.MetricsVerdict measured ? measured.blockingRequiredStore() : null;
         String blocking = blocker == null ? store : blocker.store().toString();
         body.putCheckResultFields(status, verdict, store, status == 200 ? null : blocking);
-        return body.json.finish();
+        return body.json;
     }
 
     private void putCheckResultFields(int status, CheckVerdict verdict, String store, @Nullable String blocking) {

@@ -1,6 +1,7 @@
 package dev.freno.server.stores.check;
 
 import dev.freno.core.check.CheckInputs;
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.Decision;
@@ -11,9 +12,11 @@ import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.TurnSettings;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.Group;
+import dev.freno.server.stores.turn.ReplicaProgress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,6 +139,56 @@ public final class Checker {
         }
     }
 
+    /** Makes the probes of a store with turns in flight, and of the stores that it requires, as frequent as configured. */
+    void probeFrequently(LiveStore store, Moment now) {
+        store.onDemandProbing().probeFrequently(now.nanos());
+        stores.requiredStores(store)
+                .values()
+                .forEach(other -> other.onDemandProbing().probeFrequently(now.nanos()));
+    }
+
+    /** Returns the lag that releases the turns of a store, which includes the lag of the stores that it requires. */
+    public ReplicaProgress replicaProgress(LiveStore store, Moment now) {
+        if (store.state().spec().policy().turns().mode() == TurnSettings.Mode.OFF) {
+            return ReplicaProgress.Unmeasured.NO_TURNS;
+        }
+        ReplicaProgress progress = store.replicaProgress().readProgress(store.state(), now.nanos());
+        for (LiveStore other : stores.requiredStores(store).values()) {
+            progress = progress.combine(other.replicaProgress().readProgress(other.state(), now.nanos()));
+        }
+        return progress;
+    }
+
+    /** Returns whether a write check needs a turn: its store gives turns, and its app is not exempt. */
+    boolean needsTurn(CheckRequest request, LiveStore store, Moment now) {
+        return replicaProgress(store, now) != ReplicaProgress.Unmeasured.NO_TURNS
+                && request.findExemption(group.rules(), now.epochMillis()) == null;
+    }
+
+    /**
+     * Returns whether a plain check takes a turn, because its store names the app in {@code TurnApps}. As in a rule,
+     * {@code batch} includes {@code batch:archive}.
+     */
+    public boolean delaysPlainCheck(CheckRequest request) {
+        LiveStore store = request.isRead() ? null : findStore(request);
+        if (store == null) {
+            return false;
+        }
+        Set<String> turnApps = store.state().spec().policy().turns().apps();
+        return !turnApps.isEmpty()
+                && AppName.selfAndAncestors(request.foldedApp()).stream().anyMatch(turnApps::contains)
+                && !AppName.isInternal(request.foldedApp())
+                && needsTurn(request, store, now());
+    }
+
+    /** Records a client's plain check, so that apps with turns can keep up with the clients that write without turns. */
+    public void recordPlainCheck(CheckRequest request, CheckVerdict verdict) {
+        LiveStore store = verdict.reason() == CheckReason.OK && !request.isRead() ? findStore(request) : null;
+        if (store != null) {
+            store.turns().recordPlainWrite();
+        }
+    }
+
     /** Returns the counts, by store and app, of the checks that are waiting to be allowed. */
     public WaitingCheckCounts waitingCheckCounts() {
         return waiting;
@@ -154,6 +207,10 @@ public final class Checker {
     /** Returns the store that a check names; null if no such store is running. */
     public @Nullable LiveStore findStore(CheckRequest request) {
         return stores.findStore(request.storeType(), request.storeName());
+    }
+
+    @Nullable LiveStore findStore(StoreKey key) {
+        return stores.findStore(key);
     }
 
     /**

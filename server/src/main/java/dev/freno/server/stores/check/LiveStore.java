@@ -16,6 +16,7 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.turn.TurnQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,6 +50,8 @@ public final class LiveStore {
     private volatile WriteRefusalPeriod refusal = WriteRefusalPeriod.NONE;
     private final Set<Runnable> stateListeners = new CopyOnWriteArraySet<>();
     private final OnDemandProbing readings;
+    private final ReplicaProgressReader replicaProgress;
+    private volatile TurnQueue turns = new TurnQueue();
     private final @Nullable OverloadRecovery recovery;
     /** Whether several changes to the store are being applied as a batch, which checks must see only as a whole. */
     private boolean isInBatch;
@@ -62,6 +65,7 @@ public final class LiveStore {
     public LiveStore(StoreSpec spec, OnDemandProbing readings) {
         this.spec = spec;
         this.readings = readings;
+        this.replicaProgress = new ReplicaProgressReader(spec.metrics().size());
         StoreSpec.RecoveryPeriod settings = spec.policy().recovery();
         this.recovery = settings == null ? null : new OverloadRecovery(settings);
         for (MetricSpec metric : spec.metrics()) {
@@ -99,6 +103,16 @@ public final class LiveStore {
         return readings;
     }
 
+    /** Returns the store's turns. Thread-safe. */
+    public TurnQueue turns() {
+        return turns;
+    }
+
+    /** Returns the reader of the lag that releases turns. Thread-safe. */
+    public ReplicaProgressReader replicaProgress() {
+        return replicaProgress;
+    }
+
     /** Records a check, and returns whether it must wait for newer readings before it is decided. Thread-safe. */
     public boolean needsNewReadings(@Nullable Double threshold, long nowNanos) {
         return readings.needsNewReadings(threshold, state, nowNanos);
@@ -133,12 +147,13 @@ public final class LiveStore {
     }
 
     /**
-     * Copies state from the old store after a configuration reload: the start of an ongoing refusal, the timer for
+     * Copies state from the old store after a configuration reload: the turns, the start of an ongoing refusal, the timer for
      * recovery from an overload, and the time that new hosts have left to catch up. Requires the locks of both stores.
      */
     public void inheritStateOnReload(LiveStore before) {
         lowPriorityUntilNanos = before.lowPriorityUntilNanos;
         refusal = before.refusal;
+        turns = before.turns;
         metrics.forEach(metric -> metric.inheritStateOnReload(before.metrics));
         if (recovery != null) {
             recovery.inheritStateOnReload(before.recovery);

@@ -345,6 +345,15 @@ public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests
         lastLoadRequestNanos = nowNanos;
     }
 
+    /** Makes probes more frequent at once, because workers wait until a probe shows their turns as applied. */
+    void probeFrequently(long nowNanos) {
+        boolean wasFrequent = hasClientRequestedLoad(nowNanos);
+        recordClientRequestForLoad(nowNanos);
+        if (!wasFrequent) {
+            probeAllCallback.run();
+        }
+    }
+
     @Override
     public boolean hasClientRequestedLoad(long nowNanos) {
         return lastLoadRequestNanos != Long.MIN_VALUE

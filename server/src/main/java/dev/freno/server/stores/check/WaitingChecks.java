@@ -93,10 +93,6 @@ public final class WaitingChecks implements AutoCloseable {
         }
     }
 
-    public WaitingChecks(Checker checker) {
-        this(checker, newExecutor());
-    }
-
     public WaitingChecks(Checker checker, ScheduledExecutorService thread) {
         this.checker = checker;
         this.thread = thread;
@@ -105,7 +101,7 @@ public final class WaitingChecks implements AutoCloseable {
                         () -> List.copyOf(queues.values()).forEach(WaitingCheckQueue::scheduleReleaseSoon)));
     }
 
-    private static ScheduledExecutorService newExecutor() {
+    static ScheduledExecutorService newExecutor() {
         ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name("freno-waiting").factory());
         thread.setRemoveOnCancelPolicy(true);

@@ -9,6 +9,7 @@ import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.AuroraReaders;
+import dev.freno.server.stores.probe.QueryResultReader;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.SqlSession;
 import dev.freno.server.stores.topology.ServerStatus;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +112,17 @@ final class MySqlSession extends SqlSession {
         return runQuery(
                 () -> dialect.runWithDialectFallback(replication::readPrimaryWritePosition),
                 failure -> WritePosition.failed(failure.reason()));
+    }
+
+    /** {@code Threads_running} includes the session that reads the variable. */
+    @Override
+    public OptionalInt countActiveSessions() throws ServerException {
+        return runMetricQuery(
+                () -> QueryResultReader.readShowResult(connection.query(MySqlMetricReader.THREADS), 0)
+                                instanceof MetricReading.Value running
+                        ? OptionalInt.of((int) running.value() - 1)
+                        : OptionalInt.empty(),
+                _ -> OptionalInt.empty());
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,16 @@ final class PostgresSession extends SqlSession {
             where state = 'active' and backend_type = 'client backend' and pid <> pg_backend_pid()
               and coalesce(wait_event_type, '') not in ('Client', 'Lock')
             having pg_has_role('pg_read_all_stats', 'usage')
+            """;
+
+    /**
+     * PostgreSQL hides the state of another role's session, but not whether the session has a snapshot or a transaction
+     * id. Autovacuum has no role, a WAL sender has no database, and a parallel worker has a leader.
+     */
+    private static final String ACTIVE_SESSIONS = """
+            select count(*) from pg_stat_get_activity(null)
+            where (backend_xmin is not null or backend_xid is not null) and usesysid is not null and datid is not null
+              and leader_pid is null and pid <> pg_backend_pid()
             """;
 
     private final SqlConnection connection;
@@ -170,6 +181,14 @@ final class PostgresSession extends SqlSession {
         return runQuery(
                 () -> Objects.requireNonNullElse(walStatus.readStatus().written(), new WritePosition(null, true)),
                 failure -> WritePosition.failed(failure.reason()));
+    }
+
+    @Override
+    public OptionalInt countActiveSessions() throws ServerException {
+        return runMetricQuery(
+                () -> OptionalInt.of(
+                        Integer.parseInt(connection.query(ACTIVE_SESSIONS).firstRowText(0))),
+                _ -> OptionalInt.empty());
     }
 
     @Override

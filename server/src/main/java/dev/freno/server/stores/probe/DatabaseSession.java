@@ -7,6 +7,7 @@ import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.WritePosition;
 import java.net.InetAddress;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,11 @@ public interface DatabaseSession extends AutoCloseable {
     /** Reads a primary's write position and whether it is read-only. */
     default WritePosition readPrimaryWritePosition() throws ServerException {
         throw new UnsupportedOperationException();
+    }
+
+    /** Counts the other active sessions with a query that needs no privilege. Empty if the server rejects the query. */
+    default OptionalInt countActiveSessions() throws ServerException {
+        return OptionalInt.empty();
     }
 
     /** Reads how much each database account has written on a primary. */

@@ -24,6 +24,8 @@ public record ProbeRequest(
         METRIC,
         /** Reads a metric of a primary's consumers, such as its replication slots. */
         METRIC_OF_FOLLOWERS,
+        /** Counts a primary's active sessions, which limit the turns that run at once. */
+        ACTIVE_SESSIONS,
         /**
          * Makes the probe loop reconnect instead of running a query, because the server's address now leads to a
          * different server than the open connection does.

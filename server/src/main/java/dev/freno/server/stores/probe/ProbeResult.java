@@ -6,6 +6,7 @@ import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import dev.freno.server.stores.topology.ServerStatus;
 import dev.freno.server.stores.topology.WritePosition;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a {@link ProbeRequest}. */
@@ -23,6 +24,8 @@ public sealed interface ProbeResult {
 
     record StandbyOrSlotMetrics(Map<InstanceKey, StandbyOrSlotReading> followers) implements ProbeResult {}
 
+    record ActiveSessions(OptionalInt count) implements ProbeResult {}
+
     /** Runs a probe on a session, and blocks until the server has answered. */
     static ProbeResult runProbe(ProbeRequest request, DatabaseSession session, long askedNanos) throws ServerException {
         return switch (request.subject()) {
@@ -31,6 +34,7 @@ public sealed interface ProbeResult {
             case METRIC -> new Metric(session.readMetric(request.metric(), askedNanos));
             case METRIC_OF_FOLLOWERS ->
                 new StandbyOrSlotMetrics(session.readStandbyOrSlotMetrics(request.metric(), askedNanos));
+            case ACTIVE_SESSIONS -> new ActiveSessions(session.countActiveSessions());
             case CONNECT_AGAIN -> throw new IllegalArgumentException("nothing to ask: " + request);
         };
     }

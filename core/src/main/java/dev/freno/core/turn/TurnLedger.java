@@ -1,0 +1,254 @@
+package dev.freno.core.turn;
+
+import dev.freno.core.turn.AppTurns.Turn;
+import dev.freno.core.turn.TurnRule.Applied;
+import dev.freno.core.turn.TurnRule.Overshoot;
+import dev.freno.core.turn.TurnRule.Target;
+import dev.freno.core.turn.TurnRule.UsualDelay;
+import dev.freno.core.turn.TurnRule.Window;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+
+/**
+ * Records the turns of one store from their grant until the replicas have applied them, and applies {@link TurnRule}.
+ * The caller keeps the waiting workers, and grants a turn only if a plain check would be allowed.
+ *
+ * <p>Not thread-safe.
+ */
+public final class TurnLedger {
+    /** The most workers whose turns are remembered. Beyond that, the oldest turn ends. */
+    public static final int MAX_WORKERS = 10_000;
+
+    /** The most turns in flight. Beyond that, the oldest ended turn counts as applied. */
+    static final int MAX_IN_FLIGHT = 100_000;
+
+    /** After this time without a turn, the limits start small again, because the next job may have heavier chunks. */
+    private static final double IDLE_SECONDS = 3;
+
+    /** For how long after a worker had to wait the store counts as saturated. */
+    private static final double SATURATED_SECONDS = 0.5;
+
+    private static final double NEVER = Double.NEGATIVE_INFINITY;
+
+    /** The last turn of each worker that has not ended that turn itself, oldest first. */
+    private final SequencedMap<String, Turn> openTurns = new LinkedHashMap<>();
+
+    private final Deque<EndedTurn> unapplied = new ArrayDeque<>();
+    /** The apps that have turns in flight or overdue. */
+    private final Set<AppTurns> activeApps = new LinkedHashSet<>();
+
+    private final PrimaryLoad primary = new PrimaryLoad();
+    private Window storeWindow = Window.INITIAL;
+    private UsualDelay usualDelay = UsualDelay.UNKNOWN;
+    private long grantedTurns;
+    private int running;
+    private boolean hasReplicas;
+    private double threshold;
+    private Overshoot overshoot = Overshoot.NONE;
+    private double grantedAt = NEVER;
+    private double drainUntil = NEVER;
+    private double plainWriteAt = NEVER;
+    private double windowFullAt = NEVER;
+    private double normalPriorityWaitedAt = NEVER;
+
+    /** An ended turn, and its place among the unapplied turns of its app and of the store at its end. */
+    private record EndedTurn(Turn turn, double endedAt, int placeInApp, int placeInStore) {}
+
+    /** Returns what keeps a waiting worker of the app from a turn, and records that demand. */
+    public TurnLimit requestRoom(AppTurns app, double now) {
+        TurnLimit limit = findLimit(app, now);
+        if (limit == TurnLimit.REPLICA) {
+            windowFullAt = now;
+        }
+        if (limit != TurnLimit.NONE && !app.isLowPriority) {
+            normalPriorityWaitedAt = now;
+        }
+        return limit;
+    }
+
+    private TurnLimit findLimit(AppTurns app, double now) {
+        if (app.isLowPriority && now - normalPriorityWaitedAt < SATURATED_SECONDS) {
+            return TurnLimit.PRIORITY;
+        }
+        boolean hasRoom =
+                app.window.hasRoom(app.inFlight, now) && storeWindow.hasRoom(inFlight(), now) && now >= drainUntil;
+        if (hasReplicas && !hasRoom && !mayMatchPlainWriters(app, now)) {
+            return TurnLimit.REPLICA;
+        }
+        return app.running.isEmpty() || primary.requestRoom(running, now) ? TurnLimit.NONE : TurnLimit.PRIMARY;
+    }
+
+    /** An app gets one such turn at a time, and at most one for each plain check, since an idle gh-ost polls, too. */
+    private boolean mayMatchPlainWriters(AppTurns app, double now) {
+        return !app.isLowPriority
+                && app.running.isEmpty()
+                && plainWriteAt > app.grantedAt
+                && TurnRule.mayMatchPlainWriters(inFlight(), app.turnCost, overshoot, threshold, now);
+    }
+
+    /** Starts a turn, for which {@link #requestRoom} has found no limit. */
+    public void grantTurn(AppTurns app, String worker, double now) {
+        endTurn(worker, now);
+        if (openTurns.size() >= MAX_WORKERS) {
+            Turn oldest = openTurns.pollFirstEntry().getValue();
+            stopRunning(oldest, now);
+            oldest.app().overdue.remove(oldest);
+        }
+        if (app.inFlight == 0 && now - app.grantedAt > IDLE_SECONDS) {
+            app.window = Window.INITIAL;
+        }
+        if (inFlight() == 0 && now - grantedAt > IDLE_SECONDS) {
+            storeWindow = Window.INITIAL;
+            usualDelay = UsualDelay.UNKNOWN;
+            primary.resetLimit();
+        }
+        app.window = app.window.afterGrant(now);
+        storeWindow = storeWindow.afterGrant(now);
+        running++;
+        app.inFlight++;
+        Turn turn = new Turn(app, ++grantedTurns, now);
+        app.running.add(turn);
+        openTurns.put(worker, turn);
+        activeApps.add(app);
+        app.grantedAt = now;
+        grantedAt = now;
+    }
+
+    /** Ends the worker's turn, if the worker has one. */
+    public void endTurn(String worker, double now) {
+        Turn turn = openTurns.remove(worker);
+        if (turn == null) {
+            return;
+        }
+        AppTurns app = turn.app();
+        app.length = app.length.afterEnd(now - turn.grantedAt());
+        stopRunning(turn, now);
+        if (app.overdue.remove(turn)) {
+            // The timeout came too early: the chunk may have committed only now, so the turn is in flight again.
+            app.inFlight++;
+            awaitReplicas(turn, now);
+        }
+    }
+
+    private void stopRunning(Turn turn, double now) {
+        if (turn.app().running.remove(turn)) {
+            running--;
+            awaitReplicas(turn, now);
+        }
+    }
+
+    private void awaitReplicas(Turn turn, double now) {
+        unapplied.add(new EndedTurn(
+                turn, now, turn.app().inFlight - turn.app().running.size(), unapplied.size() + 1));
+    }
+
+    /** Ends the turns of workers that have been silent for too long. */
+    public void expireTurns(double now) {
+        for (AppTurns app : activeApps) {
+            double timeout = app.length.timeout();
+            while (!app.running.isEmpty() && now - app.running.getFirst().grantedAt() > timeout) {
+                app.overdue.add(app.running.getFirst());
+                stopRunning(app.running.getFirst(), now);
+                app.length = app.length.afterTimeout();
+            }
+            while (!app.overdue.isEmpty() && now - app.overdue.getFirst().grantedAt() > app.length.longestChunkTime()) {
+                app.overdue.removeFirst();
+            }
+        }
+        while (unapplied.size() > MAX_IN_FLIGHT) {
+            unapplied.remove().turn.app().inFlight--;
+        }
+        activeApps.removeIf(app -> app.inFlight == 0 && app.overdue.isEmpty());
+    }
+
+    /** Records that no replica is measured, so that only the primary limits the turns. */
+    public void recordNoReplicas() {
+        hasReplicas = false;
+        unapplied.forEach(ended -> ended.turn.app().inFlight--);
+        unapplied.clear();
+    }
+
+    /**
+     * Releases the turns that the replicas have applied, and adjusts the windows.
+     *
+     * @param lag the replicas have applied everything that was written until this long ago
+     * @param lagThreshold positive
+     */
+    public void recordLag(double lag, double lagThreshold, double now) {
+        hasReplicas = true;
+        threshold = lagThreshold;
+        overshoot = overshoot.record(lag, inFlight(), threshold, now);
+        List<EndedTurn> applied = new ArrayList<>();
+        while (!unapplied.isEmpty() && unapplied.element().endedAt < now - lag) {
+            applied.add(unapplied.remove());
+        }
+        if (!applied.isEmpty()) {
+            recordDelay(now - applied.getLast().endedAt, now);
+            adjustWindows(applied, now);
+        }
+    }
+
+    private void recordDelay(double delay, double now) {
+        UsualDelay before = usualDelay;
+        usualDelay = before.record(delay, threshold, now);
+        if (usualDelay.period() != before.period() && now - windowFullAt < SATURATED_SECONDS) {
+            drainUntil = now + usualDelay.drainTime(delay, threshold);
+        }
+    }
+
+    private void adjustWindows(List<EndedTurn> applied, double now) {
+        long appsInFlight = activeApps.stream().filter(app -> app.inFlight > 0).count();
+        int inFlight = inFlight() + applied.size();
+        double averageInFlight = (double) inFlight / appsInFlight;
+        Map<AppTurns, List<EndedTurn>> byApp = new LinkedHashMap<>();
+        applied.forEach(ended ->
+                byApp.computeIfAbsent(ended.turn.app(), _ -> new ArrayList<>()).add(ended));
+        byApp.forEach((app, turns) -> {
+            double headroom = TurnRule.headroomOfApp(app.isLowPriority, app.inFlight, averageInFlight);
+            Applied measured = measure(turns, app.inFlight, turns.getLast().placeInApp, now);
+            app.window = app.window.adjust(measured, new Target(usualDelay.seconds(), threshold, headroom), now);
+            app.turnCost = TurnRule.estimateTurnCost(app.turnCost, measured);
+            app.inFlight -= turns.size();
+        });
+        Target target = new Target(usualDelay.seconds(), threshold, TurnRule.STORE_HEADROOM);
+        storeWindow = storeWindow.adjust(measure(applied, inFlight, applied.getLast().placeInStore, now), target, now);
+    }
+
+    private static Applied measure(List<EndedTurn> turns, int inFlight, int queued, double now) {
+        EndedTurn last = turns.getLast();
+        return new Applied(turns.size(), inFlight, queued, last.endedAt - last.turn.grantedAt(), now - last.endedAt);
+    }
+
+    /** Records that a check without a turn was allowed, whose client may now be writing. */
+    public void recordPlainWrite(double now) {
+        plainWriteAt = now;
+    }
+
+    /** Returns how many of the primary's active sessions may be running chunks. */
+    public int possibleChunks() {
+        return running + activeApps.stream().mapToInt(app -> app.overdue.size()).sum();
+    }
+
+    /**
+     * Records a count of the primary's active sessions.
+     *
+     * @param chunksBefore the {@link #possibleChunks} when the query was sent
+     */
+    public void recordActiveSessions(int sessions, int chunksBefore, double now) {
+        boolean isAtFloor = activeApps.stream().allMatch(app -> app.running.size() + app.overdue.size() <= 1);
+        int ofApplication = Math.max(0, sessions - Math.max(chunksBefore, possibleChunks()));
+        primary.recordSessions(ofApplication, running, isAtFloor, now);
+    }
+
+    /** Returns the number of turns that run, or that the replicas have not yet applied. */
+    public int inFlight() {
+        return running + unapplied.size();
+    }
+}

@@ -1,0 +1,273 @@
+package dev.freno.core.turn;
+
+/**
+ * The rule that limits turns. A turn <em>runs</em> until its worker asks again, and is <em>in flight</em> until the
+ * replicas have applied everything that was written by its end. The time from a turn's end until then is its
+ * <em>delay</em>.
+ *
+ * <ul>
+ *   <li>A {@link Window} limits the turns in flight, like TCP's congestion window, so that the delay stays at a
+ *       {@link Target}. Each app has a window, and the store has one for all apps together.
+ *   <li>{@link UsualDelay} is the part of the delay that fewer turns would not remove.
+ *   <li>{@link PrimaryLimit} limits the turns that run at once.
+ *   <li>{@link TurnLength} decides when the turn of a silent worker ends.
+ * </ul>
+ */
+final class TurnRule {
+    /** Where an app's target lies between the usual delay (0) and the threshold (1). */
+    private static final double APP_HEADROOM = 0.33;
+
+    private static final double LOW_PRIORITY_HEADROOM = 0.2;
+
+    /** Above the target of any app, so the store's window matters only if even one turn for each app is too much. */
+    static final double STORE_HEADROOM = 0.5;
+
+    /** The lag is measured to about a tenth of the threshold, so a smaller rise of the delay does not show a backlog. */
+    private static final double NOISE_SHARE = 0.1;
+
+    private TurnRule() {}
+
+    /**
+     * Returns the share of the headroom that an app may use. An app with fewer turns in flight than the average app gets
+     * a higher target, so its window grows while the other windows shrink.
+     */
+    static double headroomOfApp(boolean isLowPriority, int inFlight, double averageInFlight) {
+        return isLowPriority
+                ? LOW_PRIORITY_HEADROOM
+                : APP_HEADROOM * Math.clamp(Math.sqrt(averageInFlight / inFlight), 0.75, 1.4);
+    }
+
+    /**
+     * Returns whether an app may exceed its window to keep up with writers that take no turns. Such writers drive the
+     * lag above the threshold, which shrinks all windows. The work in flight stays below the last peak of the lag, less
+     * half of what turns have contributed to that peak, so turns cannot keep up an overshoot by themselves.
+     */
+    static boolean mayMatchPlainWriters(int inFlight, double turnCost, Overshoot last, double threshold, double now) {
+        return now - last.seenAt < 2 * threshold && (inFlight + 1 + last.inFlight / 2.0) * turnCost < last.peakLag;
+    }
+
+    /** Estimates the time that a replica needs for one turn. Other writes only add to a delay, so the lowest recent value counts. */
+    static double estimateTurnCost(double estimate, Applied applied) {
+        return Math.min(1.002 * estimate, applied.delay / Math.max(1, applied.queued - 1));
+    }
+
+    /** The last period in which the lag was above the threshold, and the turns in flight when it began. */
+    record Overshoot(double peakLag, int inFlight, double seenAt) {
+        static final Overshoot NONE = new Overshoot(0, 0, Double.NEGATIVE_INFINITY);
+
+        Overshoot record(double lag, int turns, double threshold, double now) {
+            if (lag <= threshold) {
+                return this;
+            }
+            boolean continues = now - seenAt < threshold / 4;
+            return continues ? new Overshoot(Math.max(peakLag, lag), inFlight, now) : new Overshoot(lag, turns, now);
+        }
+    }
+
+    /** The delay that a window aims at: a share of the headroom between the usual delay and the threshold. */
+    record Target(double usualDelay, double threshold, double headroom) {
+        double delay() {
+            return usualDelay + allowedBacklog();
+        }
+
+        private double allowedBacklog() {
+            return headroom * Math.max(threshold - usualDelay, 0.15 * threshold);
+        }
+
+        boolean showsBacklog(double delay) {
+            return delay - usualDelay > Math.max(NOISE_SHARE * threshold, allowedBacklog() / 2);
+        }
+
+        /** Returns the higher delay that a window may risk while the replicas show no backlog. */
+        double delayWithoutBacklog() {
+            return usualDelay + 2 * allowedBacklog();
+        }
+    }
+
+    /**
+     * The turns that one probe has found applied. Only the last of these turns is measured, because the earlier turns
+     * have also waited for the probe.
+     *
+     * @param inFlight the turns in flight before this probe
+     * @param queued the ended turns that were not yet applied when the last turn ended, including that turn
+     * @param runTime for how long the last turn ran
+     */
+    record Applied(int turns, int inFlight, int queued, double runTime, double delay) {}
+
+    /**
+     * A limit on the turns in flight.
+     *
+     * @param backlogAt when a delay last showed a backlog on a replica
+     * @param spacing the shortest mean time between two grants. Turns that start together queue up on the replica even
+     *     if it has capacity to spare, and their delays would hide the usual delay
+     * @param nextGrantAt the earliest time of the next grant
+     */
+    record Window(double size, double backlogAt, double spacing, double nextGrantAt) {
+        static final Window INITIAL = new Window(2, Double.NEGATIVE_INFINITY, 0, Double.NEGATIVE_INFINITY);
+
+        /** A window is at most this multiple of its use, which bounds the overshoot if chunks suddenly get heavy. */
+        private static final double MAX_GROWTH = 2;
+
+        /** After this many thresholds without a backlog, a window grows faster. */
+        private static final double BACKLOG_MEMORY = 2;
+
+        /** Grants may follow each other this much faster than the window needs. */
+        private static final double PACE = 1.2;
+
+        /** Grants that are late by up to this time, as between two runs of a timer, are made up for. */
+        private static final double CATCH_UP_SECONDS = 0.02;
+
+        boolean hasRoom(int inFlight, double now) {
+            return inFlight < Math.round(size) && now >= nextGrantAt;
+        }
+
+        Window afterGrant(double now) {
+            return new Window(size, backlogAt, spacing, Math.max(nextGrantAt, now - CATCH_UP_SECONDS) + spacing);
+        }
+
+        /**
+         * Moves the window towards the size at which the delay would have met the target: the rate at which turns were
+         * applied, times the wanted time in flight (Little's law). A distant replica leaves little headroom to grow by,
+         * so until a backlog shows, the window may also grow to twice the turns that the replicas have coped with.
+         */
+        Window adjust(Applied applied, Target target, double now) {
+            if (applied.delay > target.usualDelay + 2 * target.threshold) {
+                return INITIAL; // a stall shows nothing about the capacity after the stall
+            }
+            double lastBacklog = target.showsBacklog(applied.delay) ? now : backlogAt;
+            boolean isQuiet = now - lastBacklog > BACKLOG_MEMORY * target.threshold;
+            if (isQuiet && size <= INITIAL.size) {
+                lastBacklog = INITIAL.backlogAt;
+            }
+            boolean doubles = lastBacklog == INITIAL.backlogAt;
+            double targetDelay = isQuiet ? target.delayWithoutBacklog() : target.delay();
+            double rate = applied.queued / applied.delay;
+            double wanted = rate * (applied.runTime + targetDelay);
+            double weight = Math.min(1, applied.turns / size);
+            double useLimit = MAX_GROWTH * applied.inFlight;
+            double next;
+            if (applied.delay > targetDelay) {
+                next = size - weight * Math.max(0, size - wanted);
+            } else if (size > useLimit) {
+                next = size - weight * (size - useLimit) / 2;
+            } else {
+                double larger = doubles ? Math.max(wanted, MAX_GROWTH * applied.queued) : wanted;
+                next = Math.clamp(larger, size, Math.min(size + applied.turns, useLimit));
+            }
+            next = Math.max(1, next);
+            double nextSpacing = doubles ? 0 : Math.min(applied.delay, targetDelay) / (PACE * next);
+            return new Window(next, lastBacklog, nextSpacing, nextGrantAt);
+        }
+    }
+
+    /**
+     * The lowest delay in the present period and the one before. It includes a replica's distance, lag that the
+     * application causes, and the time to apply one chunk.
+     */
+    record UsualDelay(long period, double lowest, double lowestBefore) {
+        static final UsualDelay UNKNOWN = new UsualDelay(0, Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
+
+        /** The length of a period, in thresholds. Periods follow the clock, so stores that share a replica drain together. */
+        private static final double PERIOD = 4;
+
+        double seconds() {
+            return Math.min(lowest, lowestBefore);
+        }
+
+        UsualDelay record(double delay, double threshold, double now) {
+            long present = (long) (now / (PERIOD * threshold));
+            return present == period
+                    ? new UsualDelay(period, Math.min(lowest, delay), lowestBefore)
+                    : new UsualDelay(present, delay, lowest);
+        }
+
+        /**
+         * Returns for how long no turn is granted at the start of a period, so that the next turn meets no backlog.
+         * Otherwise the jobs' own backlog would become the usual delay, and the target would creep up to the threshold.
+         * The replicas keep working meanwhile, so the pause costs little speed.
+         */
+        double drainTime(double delay, double threshold) {
+            return delay > threshold ? 0 : 1.25 * (delay - seconds());
+        }
+    }
+
+    /**
+     * How long an app's turns run.
+     *
+     * @param longest the length of the longest recent turn; NaN while no worker has ended a turn
+     * @param timeout the silence after which a turn counts as ended
+     */
+    record TurnLength(double longest, double timeout) {
+        static final TurnLength UNKNOWN = new TurnLength(Double.NaN, 1.25);
+
+        private static final double MIN_TIMEOUT = 0.05;
+        private static final double MAX_TIMEOUT = 2;
+        private static final double MAX_CHUNK_TIME = 60;
+        private static final double MARGIN = 4;
+
+        TurnLength afterEnd(double runTime) {
+            double latest = longest > runTime ? 0.9 * longest + 0.1 * runTime : runTime;
+            return new TurnLength(latest, Math.clamp(MARGIN * latest, MIN_TIMEOUT, MAX_TIMEOUT));
+        }
+
+        /** Shortens the timeout, because a job with a new process for each chunk never ends a turn. */
+        TurnLength afterTimeout() {
+            return new TurnLength(longest, Math.max(MIN_TIMEOUT, timeout / 2));
+        }
+
+        /** Returns for how long the chunk of a silent worker may still be one of the primary's active sessions. */
+        double longestChunkTime() {
+            return Double.isNaN(longest) ? MAX_CHUNK_TIME : Math.clamp(MARGIN * longest, 1, MAX_CHUNK_TIME);
+        }
+    }
+
+    /** The mean number of the application's active sessions, measured while each app runs at most one turn. */
+    record NormalSessions(double mean, int samples) {
+        static final NormalSessions UNKNOWN = new NormalSessions(0, 0);
+
+        /** A minute without workers, or three seconds with workers that are held at the floor. */
+        private static final int MEMORY = 60;
+
+        NormalSessions record(int sessions) {
+            int weight = Math.min(MEMORY, samples + 1);
+            return new NormalSessions(mean + (sessions - mean) / weight, weight);
+        }
+
+        /** Allows a quarter more than normal, plus the scatter of a mean of so few counts. */
+        boolean isClearlyExceededBy(double sessions, int counts) {
+            return sessions > 1.25 * mean + 0.2 + 1.5 * Math.sqrt((mean + 0.1) / counts);
+        }
+    }
+
+    /**
+     * A limit on the turns that run at once. Each app may run one turn, whatever the limit is.
+     *
+     * @param overloadAt when the application's sessions were last clearly above normal
+     * @param rest for how long after an overload the limit does not grow
+     */
+    record PrimaryLimit(int turns, double overloadAt, double rest) {
+        static final PrimaryLimit INITIAL = new PrimaryLimit(1, Double.NEGATIVE_INFINITY, 0);
+
+        /** The number of session counts whose mean makes one adjustment. */
+        static final int COUNTS = 4;
+
+        private static final double MIN_REST = 0.25;
+        private static final double MAX_REST = 8;
+
+        /**
+         * Halves the limit while the application suffers, and otherwise raises a limit that holds workers back. Each
+         * overload doubles the rest before the next attempt, because each attempt slows the application.
+         */
+        PrimaryLimit adjust(boolean isOverloaded, boolean holdsWorkers, int running, double now) {
+            if (isOverloaded) {
+                int fewer = Math.max(1, Math.min(turns, running) / 2);
+                return new PrimaryLimit(fewer, now, Math.clamp(turns > 1 ? 2 * rest : rest, MIN_REST, MAX_REST));
+            }
+            if (now < overloadAt + rest) {
+                return this;
+            }
+            int more = rest < MIN_REST ? 2 * turns : turns + Math.ceilDiv(turns, 4);
+            return new PrimaryLimit(holdsWorkers ? more : turns, overloadAt, 0.8 * rest);
+        }
+    }
+}

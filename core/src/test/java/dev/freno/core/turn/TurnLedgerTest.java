@@ -1,0 +1,43 @@
+package dev.freno.core.turn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class TurnLedgerTest {
+    private final TurnLedger ledger = new TurnLedger();
+    private final AppTurns app = new AppTurns(false);
+
+    @Test
+    void workersAndTurnsInFlightAreBounded() {
+        for (int i = 0; i < 2 * TurnLedger.MAX_IN_FLIGHT; i++) {
+            ledger.grantTurn(app, "w" + i, 0);
+        }
+        ledger.expireTurns(0);
+        assertThat(app.runningTurns()).isEqualTo(TurnLedger.MAX_WORKERS);
+        assertThat(ledger.inFlight()).isEqualTo(TurnLedger.MAX_WORKERS + TurnLedger.MAX_IN_FLIGHT);
+    }
+
+    @Test
+    void turnThatEndsAfterItsTimeoutWaitsForTheReplicasAgain() {
+        ledger.grantTurn(app, "w1", 0);
+        ledger.expireTurns(2);
+        ledger.recordLag(0, 1, 2.1);
+        assertThat(ledger.inFlight()).isZero();
+        ledger.endTurn("w1", 5);
+        ledger.recordLag(0.5, 1, 5.4);
+        assertThat(ledger.inFlight()).isOne();
+        ledger.recordLag(0.5, 1, 5.6);
+        assertThat(ledger.inFlight()).isZero();
+    }
+
+    @Test
+    void overloadedPrimaryLeavesEachAppOneTurn() {
+        ledger.grantTurn(app, "w1", 0);
+        for (int count = 0; count < 100; count++) {
+            ledger.recordActiveSessions(count * count, 1, 0);
+        }
+        assertThat(ledger.requestRoom(app, 0)).isEqualTo(TurnLimit.PRIMARY);
+        assertThat(ledger.requestRoom(new AppTurns(false), 0)).isEqualTo(TurnLimit.NONE);
+    }
+}

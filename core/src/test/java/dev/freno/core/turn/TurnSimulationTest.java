@@ -1,0 +1,201 @@
+package dev.freno.core.turn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the rule in simulated time. Each bound holds for each seed, and speeds are relative to plain checks. */
+class TurnSimulationTest {
+    private static final int SEEDS = 5;
+
+    private static SimulatedStore simulate(long seed, boolean givesTurns, Consumer<SimulatedStore> scene) {
+        SimulatedStore store = new SimulatedStore(seed, givesTurns);
+        scene.accept(store);
+        return store.run();
+    }
+
+    private static List<SimulatedStore> assertLagAndSpeed(
+            double maxLag, double minSpeed, Consumer<SimulatedStore> scene) {
+        double plainWork = simulate(0, false, scene).appliedWork();
+        List<SimulatedStore> runs = IntStream.range(0, SEEDS)
+                .mapToObj(seed -> simulate(seed, true, scene))
+                .toList();
+
+        for (SimulatedStore run : runs) {
+            assertThat(run.worstLag).as("worst lag").isLessThanOrEqualTo(maxLag);
+            assertThat(run.appliedWork() / plainWork).as("speed").isGreaterThanOrEqualTo(minSpeed);
+        }
+        return runs;
+    }
+
+    @Test
+    void plainChecksLetTheLagReachManyThresholds() {
+        assertThat(simulate(0, false, store -> store.addApp(32, 0.02)).worstLag).isGreaterThan(20);
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            workers, chunk, slowness, distance, lag, speed
+            1,       0.02,  10,       0,        1,   0.9
+            8,       0.02,  1,        0,        1,   0.9
+            200,     0.02,  1,        0,        1,   0.9
+            64,      0.02,  0.1,      0,        1,   0.9
+            16,      0.3,   1,        0,        1.5, 0.75
+            1,       0.7,   0.9,      0,        1.5, 0.9
+            32,      0.02,  1,        0.6,      1,   0.75
+            8,       0.02,  0,        0.6,      1,   0.75
+            8,       0.02,  0,        0.8,      1,   0.6
+            1,       0.02,  0,        0,        1,   0.98
+            16,      0.02,  0,        0,        1,   0.9
+            16,      1,     0,        0,        1,   0.9
+            16,      5,     0,        0,        1,   0.85
+            """)
+    void steadyJobKeepsTheLagLowAndTheReplicaBusy(
+            int workers, double chunk, double slowness, double distance, double lag, double speed) {
+        assertLagAndSpeed(lag, speed, store -> {
+            store.addApp(workers, chunk);
+            store.slowness = _ -> slowness;
+            store.distance = _ -> distance;
+        });
+    }
+
+    @Test
+    void singleWorkerThatJoinsManyWorkersGetsAFairShare() {
+        assertThat(assertLagAndSpeed(1, 0.9, store -> {
+                    store.addApp(32, 0.02);
+                    store.addApp(1, 0.02).start = 5;
+                }))
+                .allSatisfy(run -> assertThat(run.shareOfLastApp()).isBetween(0.3, 0.7));
+    }
+
+    @Test
+    void appWithHeavyChunksDoesNotInheritTheWindowOfLightChunks() {
+        assertLagAndSpeed(1, 0.9, store -> {
+            store.addApp(8, 0.005);
+            store.addApp(8, 0.1).start = 15;
+        });
+    }
+
+    @Test
+    void replicaThatDropsToAThirdOfItsSpeedOvershootsLittle() {
+        assertLagAndSpeed(1.5, 0.9, store -> {
+            store.addApp(32, 0.02);
+            store.slowness = time -> time > 15 && time < 28 ? 3 : 1;
+        });
+    }
+
+    @Test
+    void lagThatOthersBeginToCauseBecomesTheUsualDelay() {
+        assertLagAndSpeed(1, 0.55, store -> {
+            store.addApp(8, 0.02);
+            store.slowness = _ -> 0;
+            store.distance = time -> time > 10 ? 0.6 : 0;
+        });
+    }
+
+    @Test
+    void rareHeartbeatsDoNotSlowAJob() {
+        assertLagAndSpeed(1, 0.85, store -> {
+            store.addApp(8, 0.02);
+            store.slowness = _ -> 0;
+            store.positionInterval = 0.5;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0", "16, 0", "32, 1"})
+    void workersThatNeverEndTheirTurnsAreLimitedButNotSlowed(int workers, double slowness) {
+        assertLagAndSpeed(1, 0.9, store -> {
+            store.addApp(workers, 0.02).hasNewWorkerForEachChunk = true;
+            store.slowness = _ -> slowness;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.5", "2", "6"})
+    void workersThatComputeBetweenChunksAreNotSlowed(double computeTime) {
+        assertLagAndSpeed(1, 0.9, store -> store.addApp(16, 0.02).computeTime = computeTime);
+    }
+
+    @Test
+    void freeChunksDoNotInflateTheWindowWithoutBound() {
+        assertLagAndSpeed(2.5, 0.9, store -> {
+            store.addApp(8, 0.02);
+            store.slowness = time -> time > 20 ? 1 : 0;
+        });
+    }
+
+    @Test
+    void hundredsOfAppsShareTheWindowOfTheStore() {
+        assertLagAndSpeed(1, 0.9, store -> IntStream.range(0, 200).forEach(_ -> store.addApp(1, 0.02)));
+    }
+
+    @Test
+    void endOfAStallReleasesNoHerdEvenBesideAnIdlePoller() {
+        assertLagAndSpeed(1, 0.7, store -> {
+            store.addApp(200, 0.02);
+            store.addIdlePoller();
+            store.distance = time -> time > 10 && time < 20 ? 20 - time : 0;
+            store.measureLagFrom = 21;
+        });
+    }
+
+    @Test
+    void overshootOfOneFastWorkerDiesOutBesideAnIdlePoller() {
+        assertLagAndSpeed(1.2, 0.8, store -> {
+            store.addApp(1, 0.02);
+            store.slowness = _ -> 10;
+            store.addIdlePoller();
+            store.distance = time -> time > 5 && time < 8 ? 8 - time : 0;
+            store.measureLagFrom = 25;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1, 4", "1, 5, 12"})
+    void appWithTurnsIsNotStarvedByPlainWriters(int plainWorkers, double slowness, double lag) {
+        assertThat(assertLagAndSpeed(lag, 0.9, store -> {
+                    store.addApp(plainWorkers, 0.02).takesTurns = false;
+                    store.addApp(8, 0.02);
+                    store.slowness = _ -> slowness;
+                }))
+                .allSatisfy(run -> assertThat(run.shareOfLastApp()).isGreaterThan(0.25));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 0, 0.05", "1, 0.5, 0.7"})
+    void lowPriorityGetsWhatTheOtherAppLeaves(int otherWorkers, double minShare, double maxShare) {
+        assertThat(assertLagAndSpeed(1, 0.8, store -> {
+                    store.addApp(otherWorkers, 0.02).computeTime = 0.03;
+                    store.addApp(32, 0.02).turns = new AppTurns(true);
+                }))
+                .allSatisfy(run -> assertThat(run.shareOfLastApp()).isBetween(minShare, maxShare));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0.9, 1.3", "8, 4, 9"})
+    void primaryRunsAboutAsManyChunksAsItHasFreeCores(int freeCores, double minChunks, double maxChunks) {
+        assertThat(assertLagAndSpeed(1, 0, store -> {
+                    store.addApp(32, 0.02);
+                    store.slowness = _ -> 0;
+                    store.applicationSessions = chunks -> 1 + 3 * Math.max(0, chunks - freeCores);
+                }))
+                .allSatisfy(run ->
+                        assertThat(run.appliedWork() / SimulatedStore.SECONDS).isBetween(minChunks, maxChunks));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.5", "3", "30"})
+    void applicationThatTheJobDoesNotAffectDoesNotSlowTheJob(double sessions) {
+        assertLagAndSpeed(1, 0.9, store -> {
+            store.addApp(16, 0.02);
+            store.slowness = _ -> 0;
+            store.applicationSessions = _ -> sessions;
+        });
+    }
+}

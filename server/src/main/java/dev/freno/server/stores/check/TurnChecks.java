@@ -1,0 +1,162 @@
+package dev.freno.server.stores.check;
+
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.Moment;
+import dev.freno.server.stores.turn.ReplicaProgress;
+import dev.freno.server.stores.turn.ReplicaProgress.Unmeasured;
+import dev.freno.server.stores.turn.TurnAnswer;
+import dev.freno.server.stores.turn.TurnQueue;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Answers the checks that may wait. A check first waits in {@link WaitingChecks} until the store allows writes. If the
+ * check asks for a turn, it then waits in the store's {@link TurnQueue}.
+ *
+ * <p>Thread-safe; never blocks.
+ */
+public final class TurnChecks implements AutoCloseable {
+    /** The longest delay of a plain check from one of the {@code TurnApps}. */
+    public static final Duration MAX_PLAIN_DELAY = Duration.ofSeconds(10);
+
+    private static final Duration TIMER_INTERVAL = Duration.ofMillis(10);
+
+    /**
+     * A throttle with a ratio of 0.5 withholds turns for half of each such period. Random refusals would hardly slow a
+     * job, because another worker would take the turn.
+     */
+    private static final long THROTTLE_PERIOD_NANOS = Duration.ofSeconds(4).toNanos();
+
+    private final Checker checker;
+    private final WaitingChecks waitingChecks;
+    private final ScheduledExecutorService thread;
+    private final AtomicLong unnamedWorkers = new AtomicLong();
+    private volatile boolean isClosed;
+
+    public TurnChecks(Checker checker) {
+        this(checker, WaitingChecks.newExecutor());
+    }
+
+    public TurnChecks(Checker checker, ScheduledExecutorService thread) {
+        this.checker = checker;
+        this.waitingChecks = new WaitingChecks(checker, thread);
+        this.thread = thread;
+    }
+
+    /** Returns how long a check may wait: as long as its client has asked for, or longer for one of the {@code TurnApps}. */
+    public Duration waitTime(CheckRequest check, CheckOptions options) {
+        return options.worker() == null && options.waitTime().isZero() && checker.delaysPlainCheck(check)
+                ? MAX_PLAIN_DELAY
+                : options.waitTime();
+    }
+
+    /** Answers a plain check or a request for a turn. The parameters are those of {@link WaitingChecks#answerCheck}. */
+    public CompletionStage<TurnAnswer> answerCheck(
+            CheckRequest check,
+            CheckOptions options,
+            RandomGenerator draw,
+            String client,
+            long untilNanos,
+            Consumer<Runnable> cancelActionReceiver) {
+        String worker = options.worker();
+        LiveStore store = check.isRead() ? null : checker.findStore(check);
+        if (store != null && worker != null && checker.needsTurn(check, store, checker.now())) {
+            store.turns().endTurn(worker, checker.now().nanos());
+            startTimer(store);
+            if (!options.isDone()) {
+                return awaitTurn(check, worker, client, untilNanos, cancelActionReceiver);
+            }
+            TurnQueue.StoreView view = viewOf(store.key());
+            store.turns().grantTurns(view);
+            return CompletableFuture.completedStage(
+                    new TurnAnswer.Plain(view.gate().apply(check)));
+        }
+        if (worker == null && checker.delaysPlainCheck(check)) {
+            // The original's clients give up after some refusals, so a lack of turns only delays their checks.
+            return awaitTurn(check, "#" + unnamedWorkers.incrementAndGet(), client, untilNanos, cancelActionReceiver)
+                    .thenApply(answer -> new TurnAnswer.Plain(answer.verdict()));
+        }
+        return waitingChecks
+                .answerCheck(check, draw, client, untilNanos, cancelActionReceiver)
+                .thenApply(verdict -> {
+                    checker.recordPlainCheck(check, verdict);
+                    return new TurnAnswer.Plain(verdict);
+                });
+    }
+
+    private CompletionStage<TurnAnswer> awaitTurn(
+            CheckRequest request,
+            String worker,
+            String client,
+            long untilNanos,
+            Consumer<Runnable> cancelActionReceiver) {
+        return waitingChecks
+                .answerCheck(request, drawAt(checker.now()), client, untilNanos, cancelActionReceiver)
+                .thenCompose(verdict -> {
+                    CheckRequest check = checker.resolveStoreAfterReload(request);
+                    LiveStore store = checker.findStore(check);
+                    if (store == null || !TurnQueue.mayLeadToTurn(verdict)) {
+                        return CompletableFuture.completedStage(new TurnAnswer.Plain(verdict));
+                    }
+                    checker.probeFrequently(store, checker.now());
+                    CompletableFuture<TurnAnswer> answer = new CompletableFuture<>();
+                    store.turns().requestTurn(check, worker, untilNanos, viewOf(store.key()), answer);
+                    startTimer(store);
+                    if (!answer.isDone()) {
+                        cancelActionReceiver.accept(
+                                () -> answer.complete(new TurnAnswer.Plain(new CheckVerdict.NoLeader())));
+                    }
+                    return answer;
+                });
+    }
+
+    private void startTimer(LiveStore store) {
+        if (store.turns().claimTimer()) {
+            scheduleTimer(store.key(), store.turns());
+        }
+    }
+
+    private void scheduleTimer(StoreKey key, TurnQueue turns) {
+        Runnable step = () -> {
+            if (turns.runTimer(viewOf(key))) {
+                scheduleTimer(key, turns);
+            }
+        };
+        var _ = thread.schedule(step, TIMER_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Looks the store up anew, because a reload may have replaced or removed the store. */
+    private TurnQueue.StoreView viewOf(StoreKey key) {
+        Moment now = checker.now();
+        LiveStore store = checker.findStore(key);
+        if (isClosed) {
+            // A 200 would release all waiting workers at once. This answer makes them ask another node.
+            return new TurnQueue.StoreView(Unmeasured.NO_TURNS, _ -> new CheckVerdict.NoLeader(), now.nanos());
+        }
+        ReplicaProgress progress = store == null ? Unmeasured.NO_TURNS : checker.replicaProgress(store, now);
+        return new TurnQueue.StoreView(
+                progress,
+                check -> checker.check(checker.resolveStoreAfterReload(check), checker.now(), drawAt(now)),
+                now.nanos());
+    }
+
+    /** Returns a generator whose {@code nextDouble} is the elapsed share of the present throttle period. */
+    private static RandomGenerator drawAt(Moment now) {
+        return () -> Math.floorMod(now.nanos(), THROTTLE_PERIOD_NANOS) * Long.divideUnsigned(-1, THROTTLE_PERIOD_NANOS);
+    }
+
+    /** Answers all waiting checks soon, and lets no later check wait. Does not block. */
+    @Override
+    public void close() {
+        isClosed = true;
+        waitingChecks.close();
+    }
+}

@@ -1,0 +1,303 @@
+package dev.freno.server.stores.turn;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.check.Decision;
+import dev.freno.core.turn.AppTurns;
+import dev.freno.core.turn.TurnLedger;
+import dev.freno.core.turn.TurnLimit;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Owns the turns of one store, and the workers that wait for them. Apps are served in rotation, and the workers of an
+ * app in the order of their arrival. The queue outlives a reload of its store.
+ *
+ * <p>Thread-safe. A plain check never takes the queue's lock, and answers are completed outside of that lock.
+ */
+public final class TurnQueue {
+    /** The most apps that take turns on one store. The checks of further apps are answered as plain checks. */
+    public static final int MAX_APPS = 1_000;
+
+    /** The most checks that wait for a turn on one store. Further checks are answered as plain checks. */
+    public static final int MAX_WAITING = 5_000;
+
+    /** Long enough that a loop which asks before each row spends little of its time on requests. */
+    private static final int REUSE_MILLIS = 20;
+
+    /** While nothing holds an app back, requests are all that its turns cost, so each turn covers more chunks. */
+    private static final int UNLIMITED_REUSE_MILLIS = 50;
+
+    /** For how long after its last check an app is reported, and keeps its entry when the apps are at their limit. */
+    private static final long ACTIVE_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long LONG_AGO = Long.MIN_VALUE / 2;
+
+    private final TurnLedger ledger = new TurnLedger();
+    /** One entry for each distinct check, because priorities and the names of a fallback store have their own rules. */
+    private final Map<CheckRequest, App> apps = new HashMap<>();
+
+    private final SequencedSet<App> rotation = new LinkedHashSet<>();
+    /** The places of workers whose wait has ended without a turn, and who will ask again. */
+    private final SequencedMap<String, Long> keptPlaces = new LinkedHashMap<>();
+
+    private ReplicaProgress progress = ReplicaProgress.Unmeasured.NO_REPLICAS;
+    private long nextPlace;
+    private int waiting;
+    private boolean hasTimer;
+    private volatile boolean hasPlainWrite;
+    private volatile long severalWorkersAtNanos = LONG_AGO;
+
+    /**
+     * The state of the store at one instant.
+     *
+     * @param gate decides a plain check, without blocking
+     */
+    public record StoreView(ReplicaProgress progress, Function<CheckRequest, CheckVerdict> gate, long nowNanos) {}
+
+    private record Waiter(long place, String worker, long untilNanos, CompletableFuture<TurnAnswer> answer) {}
+
+    private record Reply(Waiter waiter, TurnAnswer answer) {
+        void send() {
+            waiter.answer.complete(answer);
+        }
+    }
+
+    private static final class App {
+        final CheckRequest check;
+        final AppTurns turns;
+        final NavigableSet<Waiter> waiters = new TreeSet<>(Comparator.comparingLong(Waiter::place));
+        long askedNanos = LONG_AGO;
+        long activeSinceNanos;
+        TurnLimit limit = TurnLimit.NONE;
+        long limitedNanos = LONG_AGO;
+
+        App(CheckRequest check) {
+            this.check = check;
+            this.turns = new AppTurns(check.lowPriority());
+        }
+
+        boolean isActive(long nowNanos) {
+            return !waiters.isEmpty() || turns.runningTurns() > 0 || nowNanos - askedNanos < ACTIVE_NANOS;
+        }
+    }
+
+    /**
+     * Lets a worker wait for a turn. The caller must then call {@link #claimTimer}.
+     *
+     * @param answer is completed soon after {@code untilNanos} at the latest. The caller completes it to end the wait
+     */
+    public void requestTurn(
+            CheckRequest check, String worker, long untilNanos, StoreView store, CompletableFuture<TurnAnswer> answer) {
+        List<Reply> replies = new ArrayList<>();
+        synchronized (this) {
+            Long keptPlace = keptPlaces.remove(worker);
+            Waiter waiter = new Waiter(keptPlace == null ? nextPlace++ : keptPlace, worker, untilNanos, answer);
+            if (waiting < MAX_WAITING && makeRoomForApp(check, store.nowNanos)) {
+                App app = apps.computeIfAbsent(check, App::new);
+                if (!app.isActive(store.nowNanos)) {
+                    app.activeSinceNanos = store.nowNanos;
+                }
+                app.askedNanos = store.nowNanos;
+                app.waiters.add(waiter);
+                waiting++;
+                rotation.add(app);
+                recordProgress(store);
+                grantTurns(store, replies);
+            } else {
+                replies.add(new Reply(waiter, new TurnAnswer.Plain(store.gate.apply(check))));
+            }
+        }
+        replies.forEach(Reply::send);
+    }
+
+    private boolean makeRoomForApp(CheckRequest check, long nowNanos) {
+        return apps.size() < MAX_APPS
+                || apps.containsKey(check)
+                || apps.values().removeIf(app -> !app.isActive(nowNanos));
+    }
+
+    /** Ends a worker's turn, if the worker has one. The caller must then call {@link #claimTimer}. */
+    public synchronized void endTurn(String worker, long nowNanos) {
+        ledger.endTurn(worker, toSeconds(nowNanos));
+    }
+
+    /** Passes the room that a worker has left to the waiting workers. */
+    public void grantTurns(StoreView store) {
+        List<Reply> replies = new ArrayList<>();
+        synchronized (this) {
+            grantTurns(store, replies);
+        }
+        replies.forEach(Reply::send);
+    }
+
+    private void grantTurns(StoreView store, List<Reply> replies) {
+        double now = toSeconds(store.nowNanos);
+        if (hasPlainWrite) {
+            hasPlainWrite = false;
+            ledger.recordPlainWrite(now);
+        }
+        Deque<App> candidates = new ArrayDeque<>(rotation);
+        while (!candidates.isEmpty()) {
+            App app = candidates.remove();
+            if (app.waiters.size() + app.turns.runningTurns() > 1) {
+                severalWorkersAtNanos = store.nowNanos;
+            }
+            TurnLimit limit = ledger.requestRoom(app.turns, now);
+            if (limit != TurnLimit.NONE) {
+                app.limit = limit;
+                app.limitedNanos = store.nowNanos;
+                continue;
+            }
+            CheckVerdict verdict = store.gate.apply(app.check);
+            if (verdict.reason() != CheckReason.OK) {
+                continue;
+            }
+            Waiter waiter = app.waiters.removeFirst();
+            waiting--;
+            if (!waiter.answer.isDone()) {
+                ledger.grantTurn(app.turns, waiter.worker, now);
+                replies.add(new Reply(waiter, new TurnAnswer.Granted(verdict, reuseMillis(app, store.nowNanos))));
+            }
+            rotation.remove(app);
+            if (!app.waiters.isEmpty()) {
+                rotation.add(app);
+                candidates.add(app);
+            }
+        }
+    }
+
+    /** A turn is reused only for as long as the lag is certain to stay within the threshold. */
+    private int reuseMillis(App app, long nowNanos) {
+        boolean isUnlimited = nowNanos - Math.max(app.limitedNanos, app.activeSinceNanos) > RECENT_NANOS;
+        int longest = isUnlimited ? UNLIMITED_REUSE_MILLIS : REUSE_MILLIS;
+        return progress instanceof ReplicaProgress.Measured(double lag, double threshold)
+                ? Math.clamp((long) (1000 * (threshold - lag)), 0, longest)
+                : longest;
+    }
+
+    /** Returns true if the caller must start calling {@link #runTimer}, because no other caller does. */
+    public synchronized boolean claimTimer() {
+        boolean isClaimed = !hasTimer;
+        hasTimer = true;
+        return isClaimed;
+    }
+
+    /** Releases applied turns, grants new turns, and ends waits. Returns whether the timer must run again. */
+    public boolean runTimer(StoreView store) {
+        List<Reply> replies = new ArrayList<>();
+        boolean runsAgain;
+        synchronized (this) {
+            ledger.expireTurns(toSeconds(store.nowNanos));
+            recordProgress(store);
+            if (givesTurns()) {
+                grantTurns(store, replies);
+            }
+            rotation.forEach(app -> endWaits(app, store, replies));
+            rotation.removeIf(app -> app.waiters.isEmpty());
+            hasTimer = waiting > 0 || ledger.inFlight() > 0;
+            runsAgain = hasTimer;
+        }
+        replies.forEach(Reply::send);
+        return runsAgain;
+    }
+
+    private boolean givesTurns() {
+        return progress != ReplicaProgress.Unmeasured.NO_TURNS;
+    }
+
+    private void recordProgress(StoreView store) {
+        progress = store.progress;
+        if (progress instanceof ReplicaProgress.Measured(double lag, double threshold)) {
+            ledger.recordLag(lag, threshold, toSeconds(store.nowNanos));
+        } else if (progress != ReplicaProgress.Unmeasured.PROBE_FAILED) {
+            ledger.recordNoReplicas();
+        }
+    }
+
+    /** Answers the workers whose time is up, or all workers if no turn can come, as after the loss of leadership. */
+    private void endWaits(App app, StoreView store, List<Reply> replies) {
+        CheckVerdict verdict = store.gate.apply(app.check);
+        boolean mayWait = givesTurns() && mayLeadToTurn(verdict);
+        TurnAnswer answer =
+                mayWait && verdict.isAllowed() ? new TurnAnswer.NoTurn(verdict) : new TurnAnswer.Plain(verdict);
+        for (var waiters = app.waiters.iterator(); waiters.hasNext(); ) {
+            Waiter waiter = waiters.next();
+            if (!mayWait || store.nowNanos >= waiter.untilNanos || waiter.answer.isDone()) {
+                waiters.remove();
+                waiting--;
+                keptPlaces.put(waiter.worker, waiter.place);
+                replies.add(new Reply(waiter, answer));
+            }
+        }
+        while (keptPlaces.size() > MAX_WAITING) {
+            keptPlaces.pollFirstEntry();
+        }
+    }
+
+    /** Returns whether a worker with this verdict needs a turn, and may get one by waiting. */
+    public static boolean mayLeadToTurn(CheckVerdict verdict) {
+        return verdict.reason() == CheckReason.OK
+                || verdict.reason() == CheckReason.APP_DENIED
+                || Decision.mayPassAfterWaiting(verdict);
+    }
+
+    /** Records that a plain check was allowed. Takes no lock, and writes to memory only while the store has workers. */
+    public void recordPlainWrite() {
+        if (!hasPlainWrite) {
+            hasPlainWrite = true;
+        }
+    }
+
+    /** Returns whether an app has recently had several workers, which the primary might have to limit. */
+    public boolean hasSeveralWorkers(long nowNanos) {
+        return nowNanos - severalWorkersAtNanos < RECENT_NANOS;
+    }
+
+    /** Returns how many of the primary's active sessions may be running chunks. */
+    public synchronized int possibleChunks() {
+        return ledger.possibleChunks();
+    }
+
+    /** Records a count of the primary's active sessions, and the {@link #possibleChunks} from before the query. */
+    public synchronized void recordActiveSessions(int sessions, int chunksBefore, long nowNanos) {
+        ledger.expireTurns(toSeconds(nowNanos));
+        ledger.recordActiveSessions(sessions, chunksBefore, toSeconds(nowNanos));
+    }
+
+    /** Returns the apps that take turns at present, sorted by name. */
+    public synchronized List<TurnStatus> status(long nowNanos) {
+        ledger.expireTurns(toSeconds(nowNanos));
+        Map<String, TurnStatus> byName = new TreeMap<>();
+        for (App app : apps.values()) {
+            if (app.isActive(nowNanos)) {
+                TurnLimit limit = nowNanos - app.limitedNanos < RECENT_NANOS ? app.limit : TurnLimit.NONE;
+                TurnStatus status =
+                        new TurnStatus(app.check.app(), app.turns.runningTurns(), app.waiters.size(), limit);
+                byName.merge(app.check.foldedApp(), status, TurnStatus::plus);
+            }
+        }
+        return List.copyOf(byName.values());
+    }
+
+    private static double toSeconds(long nanos) {
+        return nanos / 1e9;
+    }
+}

@@ -1,0 +1,15 @@
+package dev.freno.server.stores.turn;
+
+import dev.freno.core.turn.TurnLimit;
+
+/**
+ * The workers of one app on one store.
+ *
+ * @param limit what has last held back a worker, within about a second
+ */
+public record TurnStatus(String app, int running, int waiting, TurnLimit limit) {
+    TurnStatus plus(TurnStatus other) {
+        return new TurnStatus(
+                app, running + other.running, waiting + other.waiting, limit == TurnLimit.NONE ? other.limit : limit);
+    }
+}

@@ -1,0 +1,298 @@
+package dev.freno.server.stores;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.rules.Exemption;
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.RuleOrigin;
+import dev.freno.core.rules.Rules;
+import dev.freno.core.rules.Throttle;
+import dev.freno.core.store.HostIgnoreRules;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricUnitKind;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.store.TurnSettings;
+import dev.freno.core.time.Moment;
+import dev.freno.core.turn.TurnLimit;
+import dev.freno.server.stores.check.CheckOptions;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.StoreRegistry;
+import dev.freno.server.stores.check.TurnChecks;
+import dev.freno.server.stores.turn.TurnAnswer;
+import dev.freno.server.stores.turn.TurnQueue;
+import dev.freno.server.stores.turn.TurnStatus;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests checks that ask for turns, with a simulated clock. A replica applies writes only when a test says so. */
+class TurnChecksTest {
+    private static final InstanceKey HOST = new InstanceKey("replica-1", 3306);
+    private static final CheckRequest ARCHIVER = CheckRequest.forWriteCheck("archiver", "mysql", "main1");
+    private static final double THRESHOLD = 60;
+
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private final ScriptedGroup group = new ScriptedGroup();
+    private final StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of());
+    private Moment now = new Moment(100_000_000_000L, 1_767_323_045_000L);
+    private final Checker checker = new Checker(stores, group, () -> now, () -> 0);
+    private final TurnChecks checks = new TurnChecks(checker, loop.eventLoop());
+    private LiveStore store;
+    private Runnable cancelLastWait;
+
+    @BeforeEach
+    void begin() {
+        loop.freezeTime();
+        serve(TurnSettings.DEFAULT);
+    }
+
+    private void serve(TurnSettings turns) {
+        LiveStore before = store;
+        store = newStore("main1", new StoreSpec.CheckPolicy(List.of(), null, true, turns));
+        if (before != null) {
+            store.inheritStateOnReload(before);
+        }
+        stores.replaceStores(List.of(store));
+    }
+
+    private LiveStore newStore(String name, StoreSpec.CheckPolicy policy) {
+        MetricSpec lag = new MetricSpec("lag", THRESHOLD, Duration.ofMinutes(5).toNanos(), MetricUnitKind.AGE, false);
+        LiveStore created = new LiveStore(
+                new StoreSpec(new StoreKey("mysql", name), List.of(lag), HostIgnoreRules.NONE, 0, policy));
+        created.setHosts(List.of(HOST), now);
+        created.replicaProgress().recordReplicaReading(0, Long.MAX_VALUE);
+        recordLag(created, 0);
+        return created;
+    }
+
+    private void recordLag(LiveStore of, double seconds) {
+        advance(10);
+        of.recordReading(HOST, 0, new MetricReading.Value(seconds, now.nanos()), now);
+        advance(10);
+    }
+
+    private void advance(long millis) {
+        for (long passed = 0; passed < millis; passed += 10) {
+            now = now.plusNanos(10_000_000);
+            loop.advanceTimeBy(10, TimeUnit.MILLISECONDS);
+            loop.runPendingTasks();
+        }
+    }
+
+    private CompletableFuture<TurnAnswer> send(CheckRequest request, CheckOptions options) {
+        CheckRequest check = checker.resolveFallbackStore(request);
+        long untilNanos = now.nanos() + checks.waitTime(check, options).toNanos();
+        return checks.answerCheck(check, options, () -> 0, "client", untilNanos, cancel -> cancelLastWait = cancel)
+                .toCompletableFuture();
+    }
+
+    private CompletableFuture<TurnAnswer> askForTurn(CheckRequest check, String worker) {
+        return send(check, new CheckOptions(Duration.ofSeconds(3), worker, false));
+    }
+
+    private CompletableFuture<TurnAnswer> askPlainly(CheckRequest check) {
+        return send(check, new CheckOptions(Duration.ZERO, null, false));
+    }
+
+    /** Uses up the first window, and returns the answer for which the worker then waits. */
+    private CompletableFuture<TurnAnswer> fillWindow(CheckRequest check) {
+        assertGranted(askForTurn(check, "w1"));
+        assertGranted(askForTurn(check, "w1"));
+        CompletableFuture<TurnAnswer> third = askForTurn(check, "w1");
+        advance(100);
+        assertThat(third).isNotDone();
+        return third;
+    }
+
+    private static void assertGranted(CompletableFuture<TurnAnswer> answer) {
+        assertThat(answer.getNow(null)).isInstanceOf(TurnAnswer.Granted.class);
+    }
+
+    private static void assertPlain(CompletableFuture<TurnAnswer> answer, CheckReason reason) {
+        assertThat(answer.getNow(null)).isInstanceOf(TurnAnswer.Plain.class);
+        assertThat(answer.join().verdict().reason()).isEqualTo(reason);
+    }
+
+    private void throttle(double ratio) {
+        group.rules = Rules.NONE
+                .withRule(new Throttle("archiver", null, ratio, Expiry.NEVER, RuleOrigin.ofTimestampOnly(0)))
+                .rules();
+    }
+
+    @Test
+    void workerWaitsUntilTheReplicaHasAppliedItsEarlierTurns() {
+        var waiting = fillWindow(ARCHIVER);
+        assertThat(store.turns().status(now.nanos()))
+                .containsExactly(new TurnStatus("archiver", 0, 1, TurnLimit.REPLICA));
+        assertPlain(askPlainly(ARCHIVER), CheckReason.OK);
+        assertThat(checker.waitingCheckCounts().count()).isZero();
+        recordLag(store, 0);
+        assertGranted(waiting);
+    }
+
+    @Test
+    void workerThatAsksAgainAfterItsWaitKeepsItsPlace() {
+        var first = fillWindow(ARCHIVER);
+        advance(2_000);
+        var later = IntStream.range(0, 20)
+                .mapToObj(i -> askForTurn(ARCHIVER, "later" + i))
+                .toList();
+        advance(1_000);
+        assertThat(first.getNow(null)).isInstanceOf(TurnAnswer.NoTurn.class);
+        var repeated = askForTurn(ARCHIVER, "w1");
+        recordLag(store, 0);
+        assertGranted(repeated);
+        assertThat(later.getLast()).isNotDone();
+    }
+
+    @Test
+    void throttleThatIsSetDuringTheWaitPreventsTheTurn() {
+        var waiting = fillWindow(ARCHIVER);
+        throttle(1);
+        recordLag(store, 0);
+        advance(3_000);
+        assertPlain(waiting, CheckReason.APP_DENIED);
+    }
+
+    @Test
+    void partialThrottleWithholdsTurnsForItsShareOfTheTime() {
+        throttle(0.5);
+        int granted = 0;
+        var answer = askForTurn(ARCHIVER, "w1");
+        for (int step = 0; step < 400; step++) {
+            recordLag(store, 0);
+            if (answer.isDone()) {
+                assertGranted(answer);
+                granted++;
+                answer = askForTurn(ARCHIVER, "w1");
+            }
+        }
+        assertThat(granted).isBetween(190, 210);
+    }
+
+    @Test
+    void exemptAppNeedsNoTurn() {
+        var waiting = fillWindow(ARCHIVER);
+        Expiry expiry = new Expiry(now.epochMillis() + 60_000);
+        group.rules = Rules.NONE
+                .withRule(new Exemption("archiver", null, expiry, RuleOrigin.ofTimestampOnly(0)))
+                .rules();
+        assertPlain(askForTurn(ARCHIVER, "w2"), CheckReason.OK);
+        advance(3_000);
+        assertThat(waiting).isDone();
+    }
+
+    @Test
+    void turnsWaitForTheReplicasOfARequiredStore() {
+        LiveStore required = newStore("main2", StoreSpec.CheckPolicy.NONE);
+        store = newStore("main1", new StoreSpec.CheckPolicy(List.of(required.key()), null, false));
+        stores.replaceStores(List.of(store, required));
+        var waiting = fillWindow(ARCHIVER);
+        recordLag(store, 0);
+        assertThat(waiting).isNotDone();
+        recordLag(required, 0);
+        assertGranted(waiting);
+    }
+
+    @Test
+    void fallbackStoreGivesTheTurnsOfAnUnknownStore() {
+        var waiting = fillWindow(CheckRequest.forWriteCheck("archiver", "mysql", "shard7"));
+        recordLag(store, 0);
+        assertGranted(waiting);
+    }
+
+    @Test
+    void reloadKeepsTheTurnsAndTheWaitingWorkers() {
+        var waiting = fillWindow(ARCHIVER);
+        serve(TurnSettings.DEFAULT);
+        advance(10);
+        assertGranted(waiting);
+        assertThat(store.turns().possibleChunks()).isOne();
+    }
+
+    @Test
+    void switchingTurnsOffAnswersAllChecksAsPlainChecks() {
+        var waiting = fillWindow(ARCHIVER);
+        serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of()));
+        advance(10);
+        assertPlain(waiting, CheckReason.OK);
+        assertPlain(askForTurn(ARCHIVER, "w1"), CheckReason.OK);
+    }
+
+    @Test
+    void lagInWholeSecondsGivesNoTurns() {
+        store.recordReading(HOST, 0, new MetricReading.Value(0, now.nanos(), true, null), now);
+        assertPlain(askForTurn(ARCHIVER, "w1"), CheckReason.OK);
+    }
+
+    @Test
+    void stoppingNodeSendsWaitingWorkersToAnotherNode() {
+        var waiting = fillWindow(ARCHIVER);
+        checks.close();
+        advance(10);
+        assertPlain(waiting, CheckReason.NO_LEADER);
+    }
+
+    @Test
+    void clientThatHasLeftGetsNoTurn() {
+        var _ = fillWindow(ARCHIVER);
+        cancelLastWait.run();
+        recordLag(store, 0);
+        assertThat(store.turns().possibleChunks()).isZero();
+    }
+
+    @Test
+    void workerThatIsDonePassesItsRoomOnThePrimaryOn() {
+        store.turns().recordActiveSessions(0, 0, now.nanos());
+        assertGranted(askForTurn(ARCHIVER, "w1"));
+        var waiting = askForTurn(ARCHIVER, "w2");
+        assertThat(store.turns().status(now.nanos()))
+                .containsExactly(new TurnStatus("archiver", 1, 1, TurnLimit.PRIMARY));
+        assertPlain(send(ARCHIVER, new CheckOptions(Duration.ZERO, "w1", true)), CheckReason.OK);
+        assertGranted(waiting);
+    }
+
+    @Test
+    void plainCheckOfANamedAppIsDelayedButNotRefusedForLackOfATurn() {
+        serve(new TurnSettings(TurnSettings.Mode.ON, Set.of("archiver")));
+        CheckRequest check = CheckRequest.forWriteCheck("Archiver:orders", "mysql", "main1");
+        assertPlain(askPlainly(check), CheckReason.OK);
+        assertPlain(askPlainly(check), CheckReason.OK);
+        var delayed = askPlainly(check);
+        advance(TurnChecks.MAX_PLAIN_DELAY.toMillis() - 100);
+        assertThat(delayed).isNotDone();
+        advance(100);
+        assertPlain(delayed, CheckReason.OK);
+    }
+
+    @Test
+    void checkBeyondTheLimitOfWaitingWorkersIsAnsweredAsAPlainCheck() {
+        var _ = fillWindow(ARCHIVER);
+        assertThat(IntStream.range(1, TurnQueue.MAX_WAITING).mapToObj(i -> askForTurn(ARCHIVER, "x" + i)))
+                .noneMatch(CompletableFuture::isDone);
+        assertPlain(askForTurn(ARCHIVER, "last"), CheckReason.OK);
+    }
+
+    @Test
+    void appBeyondTheLimitGetsPlainAnswersUntilOtherAppsHaveFinished() {
+        for (int i = 0; i < TurnQueue.MAX_APPS; i++) {
+            var _ = askForTurn(CheckRequest.forWriteCheck("app" + i, "mysql", "main1"), "w" + i);
+        }
+        assertPlain(askForTurn(ARCHIVER, "last"), CheckReason.OK);
+        advance(6_000);
+        recordLag(store, 0);
+        assertGranted(askForTurn(ARCHIVER, "last"));
+    }
+}

@@ -149,8 +149,8 @@ final class ChunkExecutor {
                     earlierCheckpoint);
         }
         PostponedRows postponed = earlierCheckpoint == null ? PostponedRows.NONE : earlierCheckpoint.postponed();
-        if (list == null && plan.canRestartFromFirstRow()) {
-            // A nightly purge must delete the rows that have aged since, even if one row stays locked for days.
+        if (list == null) {
+            // A nightly job must reach the rows that were added since, even if one row stays locked for days.
             postponed = new PostponedRows(postponed.keys(), false);
         }
         JobPosition position = earlierCheckpoint == null

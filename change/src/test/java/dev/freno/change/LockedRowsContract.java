@@ -190,4 +190,25 @@ interface LockedRowsContract {
             folders.rollback();
         }
     }
+
+    /** Regression: a run that resumed with only a locked row left out all rows that were added since. */
+    @Test
+    default void resumedUpdateChangesAddedRowsWhileARowStaysLocked() throws Exception {
+        createTickets();
+        ChangeTask task = new ChangeTask.Update("tickets", "n = n + 1", "true");
+        try (Connection holder = lock("tickets WHERE id = 7");
+                ChangeJob first = createImpatientJob(task);
+                ChangeJob nextNight = createImpatientJob(task)) {
+            runUntilNotice(first, ONLY_LOCKED_ROWS);
+            database().executeSql("INSERT INTO tickets SELECT n, 0 FROM numbers WHERE n BETWEEN 301 AND 500");
+            runUntilNotice(nextNight, ONLY_LOCKED_ROWS);
+            assertThat(database().countRows("tickets WHERE n = 1")).isEqualTo(499);
+            holder.rollback();
+        }
+        database().executeSql("INSERT INTO tickets VALUES (501, 0)");
+
+        ConcurrentWritesFixture.runToEndWithRetries(database().createJob(task));
+
+        assertThat(database().countRows("tickets WHERE n = 1")).isEqualTo(501);
+    }
 }

@@ -27,6 +27,7 @@ final class PassingErrors {
             "54000", // program_limit_exceeded, by a large chunk
             "54001", // statement_too_complex, with the many keys of a large chunk
             "55006", // object_in_use
+            "58000", // system_error, with which PgCat reports its own errors, such as an exhausted pool
             "58030", // io_error, as during a failover of network storage
             "72000"); // snapshot_too_old
 
@@ -78,6 +79,12 @@ final class PassingErrors {
     private static final Pattern PASSING_INTERNAL_ERROR =
             Pattern.compile("tuple concurrently|cache lookup failed|could not open relation with OID|^FATAL:");
 
+    /** PostgreSQL's {@code object_not_in_prerequisite_state}, which is mostly permanent, like a missing replica identity. */
+    private static final String WRONG_STATE = "55000";
+
+    /** A login to a database with {@code ALLOW_CONNECTIONS false}, or a statement on a standby during a failover. */
+    private static final Pattern PASSING_WRONG_STATE = Pattern.compile("\\bFATAL\\b|recovery is in progress");
+
     private PassingErrors() {}
 
     static boolean includes(SQLException error) {
@@ -96,6 +103,7 @@ final class PassingErrors {
         return switch (state) {
             case PROTOCOL_VIOLATION -> !message.contains("bind message supplies");
             case INTERNAL_ERROR -> PASSING_INTERNAL_ERROR.matcher(message).find();
+            case WRONG_STATE -> PASSING_WRONG_STATE.matcher(message).find();
             default ->
                 CLASSES.contains(state.substring(0, 2))
                         || STATES.contains(state)

@@ -45,6 +45,17 @@ class SqlFailureTest {
         assertThat(SqlFailure.of(new SQLException(message, state, code)).kind()).isEqualTo(kind);
     }
 
+    /** Regression: a few seconds of maintenance, or an error of PgCat, ended a job at once. */
+    @ParameterizedTest
+    @CsvSource({
+        "55000, FATAL: database shop is not currently accepting connections",
+        "55000, ERROR: recovery is in progress",
+        "58000, FATAL: could not get connection from the pool",
+    })
+    void errorsOfMaintenanceAndOfPoolersAreRetried(String state, String message) {
+        assertThat(SqlFailure.of(new SQLException(message, state)).kind()).isEqualTo(Kind.PASSING);
+    }
+
     /** The MariaDB driver uses its transient class for each SQLSTATE that it does not know. */
     @Test
     void stateCountsMoreThanTheDriversClass() {

@@ -211,4 +211,25 @@ interface LockedRowsContract {
 
         assertThat(database().countRows("tickets WHERE n = 1")).isEqualTo(501);
     }
+
+    /** Regression: the job waited at a locked row, because the order of the rows seemed to matter to its sums. */
+    @Test
+    default void jobThatSumsUpAndDeletesPassesALockedRow() throws Exception {
+        createTickets();
+        database().executeSql("CREATE TABLE totals (n INT PRIMARY KEY, total BIGINT NOT NULL)");
+        String sumUp = "INSERT INTO totals SELECT n, COUNT(*) FROM tickets WHERE {chunk} GROUP BY n "
+                + (database().isPostgres()
+                        ? "ON CONFLICT (n) DO UPDATE SET total = totals.total + excluded.total"
+                        : "ON DUPLICATE KEY UPDATE total = totals.total + VALUES(total)");
+        ChangeTask task = new ChangeTask.Statements("tickets", List.of(sumUp, "DELETE FROM tickets WHERE {chunk}"));
+        try (Connection holder = lock("tickets WHERE id = 7");
+                ChangeJob job = createImpatientJob(task)) {
+            runUntilNotice(job, ONLY_LOCKED_ROWS);
+            assertThat(database().countRows("tickets")).isOne();
+            holder.rollback();
+            ConcurrentWritesFixture.runToEndWithRetries(job);
+        }
+
+        assertThat(database().countRows("totals WHERE total = 300")).isOne();
+    }
 }

@@ -38,7 +38,7 @@ public final class ChunkOrder {
                 continue;
             }
             for (SqlStatement part : statement.tree().descendants(SqlStatement.class)) {
-                String reason = order.findReason(part);
+                String reason = order.findReason(statement.tree(), part);
                 if (!reason.isEmpty()) {
                     return reason;
                 }
@@ -54,9 +54,10 @@ public final class ChunkOrder {
                 .anyMatch(insert -> insert.source().orderBy() != null);
     }
 
-    private String findReason(SqlStatement statement) throws SQLException {
+    private String findReason(SqlStatement root, SqlStatement statement) throws SQLException {
         if (statement instanceof SqlStatement.Insert insert) {
-            return findReasonOfInsert(insert);
+            return findReasonOfInsert(
+                    insert, GroupedUpsert.findAll(root, insert).anyMatch(GroupedUpsert::isCommutative));
         }
         if (statement instanceof SqlStatement.Update update) {
             return findReasonOfUpdate(update);
@@ -67,10 +68,11 @@ public final class ChunkOrder {
         return statement instanceof SqlStatement.Merge ? "the order of the rows can matter to a MERGE" : "";
     }
 
-    private String findReasonOfInsert(SqlStatement.Insert insert) throws SQLException {
-        String effect = insert.handlesDuplicates() || insert.source().orderBy() != null
-                ? InsertOrderCheck.findEffectOfOrder(connection, dialect, insert, false)
-                : "";
+    private String findReasonOfInsert(SqlStatement.Insert insert, boolean addsUp) throws SQLException {
+        String effect =
+                (insert.handlesDuplicates() && !addsUp) || insert.source().orderBy() != null
+                        ? InsertOrderCheck.findEffectOfOrder(connection, dialect, insert, addsUp)
+                        : "";
         if (!effect.isEmpty()) {
             return "the order of the rows " + effect;
         }

@@ -18,9 +18,11 @@ import dev.freno.change.syntax.With;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,14 @@ record GroupedUpsert(Insert insert, Select select, List<SelectItem> items) {
             }
         }
         return null;
+    }
+
+    /** Returns one insert of a statement as an upsert of groups; nothing if the insert is no such upsert. */
+    static Stream<GroupedUpsert> findAll(SqlStatement statement, Insert insert) {
+        return statement.descendants(Select.class).stream()
+                .filter(select -> select.groupBy() != null)
+                .flatMap(select -> Stream.ofNullable(find(statement, select)))
+                .filter(upsert -> Scopes.isSame(upsert.insert(), insert));
     }
 
     /** Returns the query whose rows a {@code SELECT} passes on unfiltered, and that has no other reader; or else null. */
@@ -143,6 +153,14 @@ record GroupedUpsert(Insert insert, Select select, List<SelectItem> items) {
     boolean addsUp() {
         return assignments().stream()
                 .anyMatch(assignment -> items.stream().anyMatch(item -> classify(assignment, item) == Combination.SUM));
+    }
+
+    /** Whether the stored values are sums, maximums, minimums or constants, for which the order of chunks is irrelevant. */
+    boolean isCommutative() {
+        Set<Combination> commutative = Set.of(Combination.SUM, Combination.MAXIMUM, Combination.MINIMUM);
+        return assignments().stream()
+                .allMatch(assignment -> isConstantOrClock(assignment.value())
+                        || items.stream().anyMatch(item -> commutative.contains(classify(assignment, item))));
     }
 
     /** Classifies an assignment, given the item whose value the upsert inserts into the same column. */

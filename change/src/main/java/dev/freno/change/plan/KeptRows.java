@@ -35,7 +35,7 @@ final class KeptRows {
             return true;
         }
         List<Insert> inserts = root.descendants(Insert.class).stream()
-                .filter(insert -> !onlyAddsUp(root, insert))
+                .filter(insert -> GroupedUpsert.findAll(root, insert).noneMatch(GroupedUpsert::addsUp))
                 .toList();
         if (inserts.isEmpty()) {
             return false;
@@ -63,13 +63,6 @@ final class KeptRows {
                 || logged.size() > (omitsHalf ? MAX_LOGGED_COLUMNS : 0)
                 || !Collections.disjoint(
                         logged, Names.normalize(planning.catalog().largeObjectColumns(table)));
-    }
-
-    private static boolean onlyAddsUp(SqlStatement root, Insert insert) {
-        return root.descendants(Select.class).stream()
-                .filter(select -> select.groupBy() != null)
-                .map(select -> GroupedUpsert.find(root, select))
-                .anyMatch(upsert -> upsert != null && Scopes.isSame(upsert.insert(), insert) && upsert.addsUp());
     }
 
     /** Recognises {@code SELECT *} from a table or from {@code RETURNING *}, {@code to_jsonb(posts)}, and renamed columns. */

@@ -1,13 +1,11 @@
 package dev.freno.change.sql;
 
 import dev.freno.change.sql.Sql.Condition;
-import dev.freno.change.sql.Sql.Parameter;
 import dev.freno.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -105,25 +102,7 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public Condition keyListCondition(List<Column> columns, List<RowKey> keys) {
-        Column first = columns.get(0);
-        if (columns.size() == 1
-                && keys.stream()
-                        .allMatch(key -> first.findRepeatedHour(key.parts().get(0)) == null)) {
-            return new Condition(
-                    first.name() + " IN (" + String.join(", ", Collections.nCopies(keys.size(), "?")) + ")",
-                    keys.stream()
-                            .map(key ->
-                                    new Parameter(first.sqlType(), key.parts().get(0)))
-                            .toList());
-        }
-        // Use OR for a composite key, because MariaDB scans the whole table for (a, b) IN ((1, 2), …).
-        List<Condition> alternatives = new ArrayList<>();
-        for (RowKey key : keys) {
-            alternatives.add(Condition.allOf(IntStream.range(0, columns.size())
-                    .mapToObj(i -> columns.get(i).compareWith("=", key.parts().get(i)))
-                    .toList()));
-        }
-        return Condition.anyOf(alternatives);
+        return MySqlKeyLists.toCondition(columns, keys);
     }
 
     @Override

@@ -29,7 +29,7 @@ final class SlowChunkCauses {
         }
         return plan.readsOtherRows()
                 ? "The likely cause is a join, a subquery or a function that reads many rows. Look for a missing index"
-                        + " with EXPLAIN."
+                        + " with EXPLAIN, or for a subquery that each chunk computes again."
                 : "";
     }
 

@@ -1,8 +1,7 @@
 package dev.freno.change.chunk;
 
+import dev.freno.change.chunk.FixedCost.TimedChunk;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 
 /** Adapts the number of rows per chunk so that each chunk takes about the target duration. Not thread-safe. */
 public final class ChunkSize {
@@ -25,11 +24,6 @@ public final class ChunkSize {
      */
     private static final int MAX_TIME_FACTOR = 4;
 
-    /** The overhead of a chunk is assumed to vary up to this multiple of its minimum. Anything beyond is an outlier. */
-    private static final int MAX_SPREAD_OF_FIXED_COST = 5;
-
-    private static final int REMEMBERED_CHUNKS = 16;
-
     /** After a timeout, a chunk has at most the size of the first chunk, and a tenth of the rows that have failed. */
     private static final int DIVISOR_AFTER_TIMEOUT = 10;
 
@@ -42,24 +36,16 @@ public final class ChunkSize {
     private static final int TINY_ROWS = 10;
     private static final long LEAST_SLOW_NANOS = Duration.ofMillis(25).toNanos();
 
-    private record TimedChunk(int rows, long nanos) {}
-
     private final Duration targetTime;
     private final int fixedRows;
+    private final FixedCost fixedCost;
     private int rows = FIRST_ROWS;
     private double nanosPerChange = GUESSED_NANOS_PER_CHANGE;
-
-    /**
-     * The overhead of a chunk that does not depend on its size, such as a subquery that sums another table, or a
-     * statement-level trigger: the time of the quickest chunk since the last chunk of one row.
-     */
-    private long fixedNanos;
 
     /** The most rows that a chunk may have because of a recent timeout. */
     private double ceiling = MAX_ROWS;
 
     private int slowTinyChunks;
-    private final Deque<TimedChunk> latestChunks = new ArrayDeque<>();
 
     /**
      * Creates the chunk size of a new run, which starts with small chunks.
@@ -69,6 +55,7 @@ public final class ChunkSize {
     public ChunkSize(Duration targetTime, int fixedRows) {
         this.targetTime = targetTime;
         this.fixedRows = fixedRows;
+        this.fixedCost = new FixedCost(targetTime.toNanos());
     }
 
     public int rowsPerChunk() {
@@ -82,40 +69,46 @@ public final class ChunkSize {
 
     /** Adapts the chunk size to the duration of the last chunk and the number of rows that the chunk changed. */
     public void adaptToLastChunk(Duration time, int changed) {
-        fixedNanos = Math.max(0, rows == 1 ? time.toNanos() : Math.min(fixedNanos, time.toNanos()));
-        boolean isSlow = time.toNanos() > Math.max(LEAST_SLOW_NANOS, targetTime.toNanos() / 2);
-        slowTinyChunks = rows <= TINY_ROWS && isSlow ? slowTinyChunks + 1 : 0;
-        latestChunks.add(new TimedChunk(rows, time.toNanos()));
-        if (latestChunks.size() > REMEMBERED_CHUNKS) {
-            latestChunks.remove();
-        }
-        // The rows may take as long as the overhead. Otherwise the overhead's variation alone would use up their time.
-        double overheadNanos = (double) Math.min(fixedNanos + variationNanos(), MAX_SPREAD_OF_FIXED_COST * fixedNanos);
-        double allowedNanos = Math.max((double) targetTime.toNanos(), overheadNanos);
-        double nanos = (double) Math.max(1, time.toNanos() - fixedNanos);
-        boolean isDense = changed > rows / 2;
-        if (rows == 1) {
-            nanosPerChange = GUESSED_NANOS_PER_CHANGE;
-        } else if (isDense) {
-            nanosPerChange = Math.max((nanos - overheadNanos) / changed, 0.9 * nanosPerChange);
-        }
+        TimedChunk chunk = new TimedChunk(rows, changed, Math.max(0, time.toNanos()));
         ceiling = Math.min(MAX_ROWS, ceiling * CEILING_GROWTH);
-        // MAX_TIME_FACTOR is needed only where few rows match. Elsewhere, the measured time limits the size.
-        double most = isDense ? ceiling : Math.min(ceiling, MAX_TIME_FACTOR * allowedNanos / nanosPerChange);
-        rows = (int) Math.max(1, Math.min(most, rows * Math.min(FASTEST_GROWTH, allowedNanos / nanos)));
+        if (fixedCost.wasSkippedBy(chunk)) {
+            adaptToSkippingChunk(chunk);
+        } else {
+            adaptToPayingChunk(chunk);
+        }
     }
 
-    /** Returns the most by which a recent chunk was slower than another one that had at least as many rows. */
-    private long variationNanos() {
-        long variation = 0;
-        for (TimedChunk smaller : latestChunks) {
-            for (TimedChunk larger : latestChunks) {
-                if (smaller.rows() <= larger.rows()) {
-                    variation = Math.max(variation, smaller.nanos() - larger.nanos());
-                }
-            }
+    /** A chunk without changes does not show what a change costs, so the fixed cost permits no further growth. */
+    private void adaptToSkippingChunk(TimedChunk chunk) {
+        fixedCost.recordSkip(chunk);
+        resize(
+                (double) Math.max(targetTime.toNanos(), fixedCost.leastNanos()) / Math.max(1, chunk.nanos()),
+                Math.max(rows, MAX_TIME_FACTOR * (double) targetTime.toNanos() / nanosPerChange));
+    }
+
+    private void adaptToPayingChunk(TimedChunk chunk) {
+        boolean hasNewFixedCost = fixedCost.recordPayment(chunk);
+        boolean isSlow = chunk.nanos() > Math.max(LEAST_SLOW_NANOS, targetTime.toNanos() / 2);
+        slowTinyChunks = rows <= TINY_ROWS && isSlow ? slowTinyChunks + 1 : 0;
+        // The rows may take as long as the overhead. Otherwise the overhead's variation alone would use up their time.
+        double overheadNanos = (double) fixedCost.mostNanos();
+        double allowedNanos = Math.max((double) targetTime.toNanos(), overheadNanos);
+        double nanos = (double) Math.max(1, chunk.nanos() - fixedCost.leastNanos());
+        boolean isDense = chunk.changed() > rows / 2;
+        if (hasNewFixedCost) {
+            nanosPerChange = GUESSED_NANOS_PER_CHANGE;
+        } else if (isDense) {
+            nanosPerChange = Math.max((nanos - overheadNanos) / chunk.changed(), 0.9 * nanosPerChange);
+        } else if (chunk.changed() > 0) {
+            // The time includes the rows that do not match, so it can only correct an estimate that is too high.
+            nanosPerChange = Math.min(nanosPerChange, Math.max(GUESSED_NANOS_PER_CHANGE, nanos / chunk.changed()));
         }
-        return variation;
+        // MAX_TIME_FACTOR is needed only where few rows match. Elsewhere, the measured time limits the size.
+        resize(allowedNanos / nanos, isDense ? MAX_ROWS : MAX_TIME_FACTOR * allowedNanos / nanosPerChange);
+    }
+
+    private void resize(double factor, double mostRows) {
+        rows = (int) Math.max(1, Math.min(Math.min(ceiling, mostRows), rows * Math.min(FASTEST_GROWTH, factor)));
     }
 
     /** Reduces the size of the next chunk to at most this number of rows. Later chunks grow from there. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -126,5 +127,49 @@ class ChunkSizeTest {
             size.adaptToLastChunk(Duration.ofMillis(1), 0);
         }
         assertThat(size.rowsPerChunk()).isEqualTo(4_000);
+    }
+
+    /** Regression: each chunk without a match erased the estimate of the fixed cost, so a job changed two rows a second. */
+    @ParameterizedTest
+    @CsvSource({
+        "5, 1, 400, true",
+        "2, 1, 400, true",
+        "100, 1, 400, true",
+        "500, 10, 900, true",
+        "20, 1, 80, true",
+        "5, 1, 400, false"
+    })
+    void chunksGrowIfOnlyThoseWithAMatchPayAFixedCost(int period, int matchesInARow, int millis, boolean changesRows) {
+        for (int seed = 0; seed < 20; seed++) {
+            Random random = new Random(seed);
+            ChunkSize sparse = new ChunkSize(Duration.ofMillis(50), 0);
+            int payments = 0;
+            for (int done = 0; done < 50_000; ) {
+                int matches = countMatches(done, sparse.rowsPerChunk(), period, matchesInARow);
+                done += sparse.rowsPerChunk();
+                payments += matches > 0 ? 1 : 0;
+                sparse.adaptToLastChunk(
+                        Duration.ofMillis(matches > 0 ? random.nextInt(millis, 3 * millis) : random.nextInt(1, 9)),
+                        changesRows ? matches : 0);
+            }
+            assertThat(payments).as("seed %d", seed).isLessThanOrEqualTo(40);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5", "100"})
+    void scatteredSlowRowsAreNotTakenForFixedOverhead(int period) {
+        for (int done = 0; done < 50_000; ) {
+            int matches = countMatches(done, size.rowsPerChunk(), period, 1);
+            assertThat(done == 0 ? 0 : matches).isLessThanOrEqualTo(4);
+            done += size.rowsPerChunk();
+            size.adaptToLastChunk(Duration.ofMillis(1 + 300L * matches), matches);
+        }
+    }
+
+    private static int countMatches(int firstRow, int rows, int period, int matchesInARow) {
+        return (int) IntStream.range(firstRow, firstRow + rows)
+                .filter(row -> row % period < matchesInARow)
+                .count();
     }
 }

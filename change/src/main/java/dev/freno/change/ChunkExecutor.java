@@ -122,7 +122,7 @@ final class ChunkExecutor {
             list = new KeyListMetadata("freno list " + run, parts.size(), 0, 0, search.checksum());
         }
         Chunker chunker = list == null
-                ? strategy.chunker(size.keysPerIndexRead())
+                ? strategy.chunker(size.keysPerIndexRead(), size.keysPerIndexRead())
                 : new KeyListChunker(transactions, store, list, listedRows, strategy.groupBoundaries());
         ChunkTransaction writer = new ChunkTransaction(
                 transactions,

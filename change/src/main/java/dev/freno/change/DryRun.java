@@ -118,7 +118,9 @@ final class DryRun {
         ChunkStrategy strategy = new ChunkStrategy(transactions, plan);
         largeValues = strategy.largeValues();
         boolean hasList = strategy.mustCollectKeysFirst();
-        Chunker chunker = hasList ? createKeyListChunker() : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1);
+        Chunker chunker = hasList
+                ? createKeyListChunker()
+                : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1, size.keysPerIndexRead());
         ChunkWriter writer = strategy.writer(hasList, refusalIfStillMatching);
         JobPosition first = chunker.startPosition();
         if (!first.finished()) {

@@ -21,6 +21,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
         implements KeylessTableContract,
                 EveryFormContract,
                 ChildRowsContract,
+                IndexRangeContract,
                 LargeValuesContract,
                 ListedKeysContract,
                 LockedRowsContract,

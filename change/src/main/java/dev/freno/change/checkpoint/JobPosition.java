@@ -51,6 +51,10 @@ public record JobPosition(
         return new JobPosition(last, end, estimatedRows, chunks, seen + rows, changed, tables, kept, finished);
     }
 
+    public JobPosition withEstimatedRows(long rows) {
+        return new JobPosition(doneTo, end, rows, chunks, seen, changed, tables, kept, finished);
+    }
+
     public JobPosition asFinished() {
         return withFinished(true);
     }

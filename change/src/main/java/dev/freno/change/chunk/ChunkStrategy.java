@@ -4,19 +4,12 @@ import dev.freno.change.cost.ChunkSql;
 import dev.freno.change.keyless.KeylessStrategy;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
-import dev.freno.change.plan.ChunkOrder;
 import dev.freno.change.plan.ConditionAnalysis;
 import dev.freno.change.plan.JobKind;
 import dev.freno.change.plan.ListedKeys;
-import dev.freno.change.sql.Catalog;
 import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.Index;
-import dev.freno.change.sql.IndexAccessPlan;
-import dev.freno.change.sql.IndexCursor;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.PostgreSqlDialect;
-import dev.freno.change.sql.PostgreSqlRowOrder;
-import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.TableKey;
 import dev.freno.change.sql.TableKey.Column;
 import dev.freno.change.sql.TransactionRunner;
@@ -31,15 +24,6 @@ import org.jspecify.annotations.Nullable;
  * separate transactions.
  */
 public final class ChunkStrategy {
-    /**
-     * An index is used only if the table has at least this many rows for each row that the index finds. With more
-     * matches, a table scan is cheaper than the index's random reads.
-     */
-    private static final int TABLE_ROWS_PER_MATCH = 4;
-
-    /** A search reads at most about this many index entries for each match, since it cannot pause within a page of keys. */
-    private static final int MAX_TABLE_ROWS_PER_MATCH = 20;
-
     private final TransactionRunner transactions;
     private final Connection connection;
     private final Dialect dialect;
@@ -118,88 +102,19 @@ public final class ChunkStrategy {
         return columns.size() > 1 && isText && columns.get(columns.size() - 1).isWholeNumber();
     }
 
-    /** Chooses the chunker for a job that needs no key list. */
-    public Chunker chunker(int pageSize) throws SQLException {
-        return transactions.runReadOnly(TransactionPurpose.SEARCH, open -> chooseChunker(pageSize));
-    }
-
-    private Chunker chooseChunker(int pageSize) throws SQLException {
-        if (!key.isUnique()) {
-            return KeylessStrategy.of(transactions, plan).chunker();
-        }
-        ChangeWithWhereClause matching = plan.matching();
-        Chunker keysetChunker = new KeysetChunker(transactions, key, plan.canRestartFromFirstRow());
-        if (matching == null || !matching.analysis().isUnaffectedByOwnWrites()) {
-            return keysetChunker;
-        }
-        if (matching.hasChildren() && dialect.hasRestrictingSelfReference(connection, key.table())) {
-            // In a self-referencing table, child rows usually have higher keys than their parents, and must be deleted
-            // first. So read the keys in descending order.
-            return createIndexChunker(matching, List.of(), true, pageSize, 0);
-        }
-        if (planWithoutList != null) {
-            return createIndexChunker(matching, List.of(), false, pageSize, 0);
-        }
-        boolean mayLeaveKeyOrder = matching.deletesRows() && !ChunkOrder.hasSortedInsert(plan);
-        IndexAccessPlan access = explainIndexAccess(matching);
-        long tableRows = key.estimatedRows(connection);
-        if (access == null || access.estimatedRows() > tableRows / TABLE_ROWS_PER_MATCH) {
-            Chunker inStorageOrder = mayLeaveKeyOrder ? followIndexIfKeyIsRandom(matching, pageSize, tableRows) : null;
-            return inStorageOrder == null ? keysetChunker : inStorageOrder;
-        }
-        long rows = access.estimatedRows();
-        List<Column> indexColumns = mayLeaveKeyOrder ? indexColumns(access) : List.of();
-        // Keys are read in pages. If the pages are sorted by the table's key instead of the index, the query for each
-        // page rereads all matching index entries. Use the index only if that costs less than one table scan.
-        boolean isCheaper = !indexColumns.isEmpty() || (double) rows * (rows / pageSize + 1) <= tableRows;
-        return isCheaper ? createIndexChunker(matching, indexColumns, false, pageSize, rows) : keysetChunker;
-    }
-
-    private @Nullable IndexAccessPlan explainIndexAccess(ChangeWithWhereClause matching) throws SQLException {
-        return dialect.explainIndexAccess(
-                connection, key.table(), matching.alias(), plan.selectKeysSql("(" + matching.where() + ")"));
-    }
-
     /**
-     * Returns a chunker for a large delete along the index of its condition, if {@link PostgreSqlRowOrder} prefers that.
-     * Not if a trigger can keep rows, because each pass over the index would fire the trigger for those rows again.
+     * Chooses the chunker for a job that needs no key list.
+     *
+     * @param pageSize the number of keys that one search returns
+     * @param shortRangeRows the number of rows that one search may filter, however small the table is
      */
-    private @Nullable Chunker followIndexIfKeyIsRandom(ChangeWithWhereClause matching, int pageSize, long tableRows)
-            throws SQLException {
-        if (!(dialect instanceof PostgreSqlDialect) || dialect.maySkipRowsOnDelete(connection, key.table())) {
-            return null;
-        }
-        // The planner would scan the table for so many rows, but not for one sorted page of them.
-        Sql.execute(connection, "SET LOCAL enable_seqscan = off");
-        IndexAccessPlan access = explainIndexAccess(matching);
-        if (access == null || access.estimatedRows() < tableRows / MAX_TABLE_ROWS_PER_MATCH) {
-            return null;
-        }
-        List<Column> columns = indexColumns(access);
-        return new PostgreSqlRowOrder(connection, access.table()).prefersIndex(columns, key.columns())
-                ? createIndexChunker(matching, columns, false, pageSize, access.estimatedRows())
-                : null;
-    }
-
-    private List<Column> indexColumns(IndexAccessPlan access) throws SQLException {
-        Catalog catalog = Catalog.of(connection, dialect);
-        // The next page begins after the values of the last row, which must therefore reach the server unchanged.
-        if (access.index().isEmpty()
-                || !catalog.inexactlyTransferredColumns(catalog.resolveExisting(key.table()))
-                        .isEmpty()) {
-            return List.of();
-        }
-        return Index.readAll(connection, dialect, access.table()).stream()
-                .filter(index -> index.name().equals(access.index()))
-                .findFirst()
-                .map(Index::paginationColumns)
-                .orElse(List.of());
-    }
-
-    private Chunker createIndexChunker(
-            ChangeWithWhereClause matching, List<Column> columns, boolean isDescending, int pageSize, long rows) {
-        IndexCursor cursor = new IndexCursor(dialect, key, matching.from(), matching.alias(), columns, isDescending);
-        return new IndexChunker(transactions, key, matching, cursor, pageSize, rows);
+    public Chunker chunker(int pageSize, int shortRangeRows) throws SQLException {
+        return transactions.runReadOnly(
+                TransactionPurpose.SEARCH,
+                open -> key.isUnique()
+                        ? new ChunkerChoice(transactions, plan, pageSize, shortRangeRows)
+                                .chooseChunker(planWithoutList != null)
+                        : KeylessStrategy.of(transactions, plan).chunker());
     }
 
     /**

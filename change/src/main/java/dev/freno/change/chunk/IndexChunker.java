@@ -15,8 +15,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the matching rows through an index, one page of keys at a time, and splits each page into chunks. Only matching
- * rows are read, and their keys are not saved in the database.
+ * Finds the matching rows through an index, one page of keys at a time, and splits each page into chunks. The
+ * keys are not saved in the database.
  *
  * <p>For an {@code UPDATE}, the pages are sorted by the table's key, and the checkpoint holds the last processed key,
  * as with {@link KeysetChunker}. In the order of a secondary index, a row whose indexed column is changed concurrently
@@ -30,6 +30,7 @@ public final class IndexChunker implements Chunker {
     private final TransactionRunner transactions;
     private final TableKey key;
     private final ChangeWithWhereClause matching;
+    private final String searchCondition;
     private final IndexCursor cursor;
     private final int pageSize;
     private final long estimatedRows;
@@ -54,18 +55,21 @@ public final class IndexChunker implements Chunker {
     /**
      * Creates a chunker that reads keys through an index cursor, without accessing the database yet.
      *
+     * @param searchCondition the job's condition, or for an {@link IndexRangeChunker} a part of that condition
      * @param pageSize the number of keys that are held in memory
      */
     public IndexChunker(
             TransactionRunner transactions,
             TableKey key,
             ChangeWithWhereClause matching,
+            String searchCondition,
             IndexCursor cursor,
             int pageSize,
             long estimatedRows) {
         this.transactions = transactions;
         this.key = key;
         this.matching = matching;
+        this.searchCondition = searchCondition;
         this.cursor = cursor;
         this.pageSize = pageSize;
         this.estimatedRows = estimatedRows;
@@ -97,7 +101,7 @@ public final class IndexChunker implements Chunker {
     }
 
     private void readPage(JobPosition position, List<@Nullable String> after) throws SQLException {
-        Condition matches = new Condition("(" + matching.where() + ")", List.of());
+        Condition matches = new Condition("(" + searchCondition + ")", List.of());
         Condition condition = matching.deletesRows()
                 ? matches
                 : matches.and(key.of(matching.alias()).chunkCondition(KeysetChunker.remainingRange(position)));

@@ -108,6 +108,7 @@ public final class ChangeJob implements AutoCloseable {
     /** The name of {@code freno_jobs} with its schema; empty if the job has no checkpoint. */
     private String jobsTable = "";
 
+    private long rowsOfWithQueries;
     private boolean needsCleanup;
     private @Nullable CheckpointCleanup cleanup;
     private String serverIdentity = "";
@@ -151,6 +152,7 @@ public final class ChangeJob implements AutoCloseable {
      * @throws JobStoppedException if continuing the job would be unsafe
      */
     public StepResult runNextStep() {
+        rowsOfWithQueries = 0;
         try {
             if (storage == null) {
                 return prepare();
@@ -440,7 +442,7 @@ public final class ChangeJob implements AutoCloseable {
             needsCleanup = false;
         }
         if (!started.checkpoint().position().finished()) {
-            started.executeNextChunk(touchedKeys);
+            rowsOfWithQueries = started.executeNextChunk(touchedKeys);
             Checkpoint after = started.checkpoint();
             needsCleanup = after.position().finished()
                     && after.list() != null
@@ -606,6 +608,11 @@ public final class ChangeJob implements AutoCloseable {
     /** Returns the name of the job's checkpoint, after the first step; empty if the job has none. */
     public String checkpointName() {
         return checkpointStorage().name();
+    }
+
+    /** Returns the rows that the last step has deleted or updated in {@code WITH} queries. */
+    long rowsOfWithQueries() {
+        return rowsOfWithQueries;
     }
 
     /** Reduces the size of the next chunk to at most this number of rows, and returns that chunk's size. */

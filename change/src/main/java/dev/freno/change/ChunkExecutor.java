@@ -245,21 +245,27 @@ final class ChunkExecutor {
         }
     }
 
-    /** Changes the next chunk, and saves the checkpoint in the same transaction. */
-    void executeNextChunk(TouchedKeys touched) throws SQLException {
+    /**
+     * Changes the next chunk, and saves the checkpoint in the same transaction.
+     *
+     * @return the rows that {@code WITH} queries have changed, which the checkpoint does not count
+     */
+    long executeNextChunk(TouchedKeys touched) throws SQLException {
         LockedRows.Attempt attempt = null;
+        long rowsOfWithQueries;
         try {
             attempt = lockedRows.nextAttempt(checkpoint, size.rowsPerChunk());
-            changeChunk(attempt, touched);
+            rowsOfWithQueries = changeChunk(attempt, touched);
         } catch (SQLException failed) {
             lockedRows.onFailure(failed, checkpoint, attempt);
             throw slowChunks.onFailure(failed, size, plan);
         }
         lockedRows.onCommitted(attempt);
         slowChunks.onSuccess(size, plan);
+        return rowsOfWithQueries;
     }
 
-    private void changeChunk(LockedRows.Attempt attempt, TouchedKeys touched) throws SQLException {
+    private long changeChunk(LockedRows.Attempt attempt, TouchedKeys touched) throws SQLException {
         Checkpoint before = checkpoint;
         Chunker.Chunk chunk = attempt.chunk();
         ChunkRows candidates = chunk.rows();
@@ -274,7 +280,7 @@ final class ChunkExecutor {
             if (hasExaminedRows && attempt.hasFullSize()) {
                 size.adaptToLastChunk(Duration.ofNanos(searchNanos - networkNanos), 0);
             }
-            return;
+            return 0;
         }
         TableReloadDetector sampler = detector;
         Map<RowKey, String> sampled = sampler != null
@@ -287,7 +293,7 @@ final class ChunkExecutor {
         ChunkWriter.Request request = new ChunkWriter.Request(
                 rows, chunk.maxRows(), size.rowsPerChunk(), list == null ? null : list.checksum());
 
-        CommittedChunk committed = writer.run(request, (connection, result) -> {
+        CommittedChunk committed = writer.run(request, (connection, result, rowsOfWithQueries) -> {
             if (result.tables().stream().anyMatch(count -> count.rows() > 0)) {
                 touched.include(plan.key(), rows, keysPassed(before, chunk.after()));
             }
@@ -308,7 +314,7 @@ final class ChunkExecutor {
                 store.writeKeyListPart(
                         connection, list.skippedRowsListName(), list.keptParts(), RowKey.encodeOneKeyPerLine(doubtful));
             }
-            return new CommittedChunk(next, result);
+            return new CommittedChunk(next, result, rowsOfWithQueries);
         });
 
         checkpoint = committed.checkpoint();
@@ -320,6 +326,7 @@ final class ChunkExecutor {
             size.adaptToLastChunk(
                     Duration.ofNanos(searchNanos + committed.result().nanos() - networkNanos), (int) changed);
         }
+        return committed.rowsOfWithQueries();
     }
 
     /** Returns the keys between two positions; null if the job does not follow the order of a unique key. */
@@ -334,7 +341,7 @@ final class ChunkExecutor {
                 : new ChunkRows.Range(from == null ? null : RowKey.decode(from), RowKey.decode(to));
     }
 
-    private record CommittedChunk(Checkpoint checkpoint, ChunkWriter.Result result) {}
+    private record CommittedChunk(Checkpoint checkpoint, ChunkWriter.Result result, long rowsOfWithQueries) {}
 
     private Checkpoint saveCheckpoint(Connection connection, Checkpoint next) throws SQLException {
         store.save(connection, next);

@@ -35,7 +35,7 @@ final class ChunkTransaction {
 
     /** Writes what has to be committed together with a chunk's changes. */
     interface BeforeCommit<T> {
-        T run(Connection connection, ChunkWriter.Result result) throws SQLException;
+        T run(Connection connection, ChunkWriter.Result result, long rowsOfWithQueries) throws SQLException;
     }
 
     private final TransactionRunner transactions;
@@ -43,6 +43,7 @@ final class ChunkTransaction {
     private final ChunkSql sql;
     private final ChunkWriter writer;
     private final CandidateFilter filter;
+    private final WithQueryRowCounter withQueries;
     private final SchemaGuard schema;
     private final boolean canRollBack;
     private final boolean needsRepeatableRead;
@@ -67,6 +68,7 @@ final class ChunkTransaction {
         this.sql = sql;
         this.writer = writer;
         this.filter = new CandidateFilter(transactions, plan, sql);
+        this.withQueries = new WithQueryRowCounter(plan);
         this.needsRepeatableRead = writer.needsRepeatableRead();
 
         // Such a job keeps a parent that has a child row, or deletes the child first, once it can see that row.
@@ -97,14 +99,16 @@ final class ChunkTransaction {
                 schema.confirm(transactions.connection(), false);
             }
             long lockNanos = lockRows(request, locksFirst);
+            withQueries.beginChunk(transactions.connection());
             ChunkWriter.Result result =
                     TriggerConfirmation.writeChunk(transactions.connection(), plan, writer, request);
+            long rowsOfWithQueries = withQueries.countChangedRows(transactions.connection(), request.maxRows());
             if (canRollBack) {
                 transactions.notifyChunkObserver();
                 repeatIfLockTimeoutWasSwallowed(result);
                 schema.confirm(transactions.connection(), hasOneSnapshot);
             }
-            T saved = beforeCommit.run(transactions.connection(), result.plusNanos(lockNanos));
+            T saved = beforeCommit.run(transactions.connection(), result.plusNanos(lockNanos), rowsOfWithQueries);
             transactions.commit();
             foreignKeyViolations = 0;
             serializationFailures = 0;

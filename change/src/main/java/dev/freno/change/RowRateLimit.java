@@ -52,16 +52,17 @@ public final class RowRateLimit {
 
     /** Records a step that has just ended, and shrinks the job's next chunk to fit the rate. */
     public void recordStep(ChangeJob job, StepResult step, long nowNanos) {
-        recordStep(job::limitNextChunk, step, nowNanos);
+        recordStep(job::limitNextChunk, step, job.rowsOfWithQueries(), nowNanos);
     }
 
     /** @param limitNextChunk receives the largest size for the next chunk, and returns the size that the job has chosen */
-    void recordStep(IntUnaryOperator limitNextChunk, StepResult step, long nowNanos) {
+    void recordStep(IntUnaryOperator limitNextChunk, StepResult step, long rowsOfWithQueries, long nowNanos) {
         if (step instanceof StepResult.JobReady ready) {
             changedRows = countRows(ready.tables());
             chunkRows = limitNextChunk.applyAsInt(toChunkRows(rowsAllowedIn(CHUNK_INTERVAL_NANOS)));
         } else if (step instanceof StepResult.ChunkDone chunk) {
-            long changed = Math.max(0, countRows(chunk.tables()) - changedRows);
+            // The two numbers are not added, because a row that a WITH query moves is in both.
+            long changed = Math.max(rowsOfWithQueries, countRows(chunk.tables()) - changedRows);
             changedRows = countRows(chunk.tables());
             long chunkNanos = chunk.time().toNanos();
             scheduleNextChunk(nowNanos - chunkNanos, changed);

@@ -80,6 +80,27 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(countRows("requests")).isEqualTo(101);
     }
 
+    /** Regression: the rate counted only the inserted sums, so the job deleted its rows at full speed. */
+    @ParameterizedTest
+    @CsvSource({"on, 50", "off, 100"})
+    void rateCountsTheRowsThatAWithQueryDeletes(String trackCounts, long countedRows) throws SQLException {
+        executeSql("CREATE TABLE totals (digit int PRIMARY KEY, total bigint NOT NULL)");
+        String sumUp = "WITH gone AS (DELETE FROM numbers WHERE n % 2 = 0 AND {chunk} RETURNING n % 10 AS digit)"
+                + " INSERT INTO totals SELECT digit, count(*) FROM gone GROUP BY digit"
+                + " ON CONFLICT (digit) DO UPDATE SET total = totals.total + excluded.total";
+        ChangeJob job = createJob(new ChangeTask.Statements("numbers", List.of(sumUp)), () -> {
+            Connection connection = connect();
+            Sql.execute(connection, "SET track_counts = " + trackCounts);
+            return connection;
+        });
+        RowRateLimit oneRowASecond = new RowRateLimit(1, 0);
+
+        oneRowASecond.recordStep(job, runOneChunk(job), 0);
+        oneRowASecond.recordStep(job, runOneChunk(job), 0);
+
+        assertThat(oneRowASecond.remainingPause(0)).hasSeconds(2 * countedRows);
+    }
+
     /** Regression: along the index of its condition, the move numbered the rows in another order than it had asked for. */
     @Test
     void moveWithOrderByFollowsTheKey() throws SQLException {

@@ -37,6 +37,7 @@ class RowRateLimitTest {
                 this::limitNextChunk,
                 new StepResult.JobReady(
                         "", "", seen, seen, false, false, deleted(seen), StepResult.RestartBehavior.RESUMES),
+                0,
                 now);
     }
 
@@ -57,7 +58,7 @@ class RowRateLimitTest {
             mostChangedInAChunk = Math.max(mostChangedInAChunk, chunkRows * matchingShare);
             StepResult.ChunkDone chunk =
                     new StepResult.ChunkDone(1, seen, 0, (long) changed, "", time, false, deleted((long) changed), 0);
-            limit.recordStep(this::limitNextChunk, chunk, now);
+            limit.recordStep(this::limitNextChunk, chunk, 0, now);
             Duration pause = limit.remainingPause(now);
             now += pause.isZero() ? 0 : pause.toNanos() + OVERSLEPT_NANOS;
         }

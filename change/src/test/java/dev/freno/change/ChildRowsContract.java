@@ -342,4 +342,25 @@ interface ChildRowsContract {
                 .anyMatch(line -> line.startsWith("Not all child rows were counted"))
                 .noneMatch(line -> line.contains("--children-first"));
     }
+
+    /** Regression: a purge of orphans printed a long line for each foreign key, some about "at least 0 rows". */
+    @Test
+    default void cascadeThatReachesNoSampledRowGetsNoLineOfItsOwn() throws SQLException {
+        ConcurrentWritesFixture db = database();
+        String columns = " (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES users (id) ON DELETE CASCADE)";
+        db.executeSql(
+                "CREATE TABLE users (id INT PRIMARY KEY)",
+                "CREATE TABLE clicks" + columns,
+                "CREATE TABLE bounces" + columns,
+                "INSERT INTO users SELECT 1000 * a.n + b.n FROM numbers a, numbers b WHERE a.n <= 10",
+                "INSERT INTO clicks VALUES (1001)");
+
+        db.createJob(new ChangeTask.Delete("users", "id > 0", null)).runNextStep();
+
+        assertThat(db.notices)
+                .startsWith(
+                        "clicks: at least 1 row will be deleted by ON DELETE CASCADE (id refers to users)",
+                        "Further foreign keys can delete or update rows of bounces.",
+                        "These numbers are for the first 10,000 matching rows of users.");
+    }
 }

@@ -94,7 +94,11 @@ public final class CascadeReport {
         }
 
         boolean mayChangeRows() {
-            return sample == null || sample.rows() > 0 || isLowerBound || sample.parents() >= MAX_SAMPLED_PARENTS;
+            return sample == null || sample.rows() > 0 || isLowerBound || isOfSomeParents();
+        }
+
+        boolean isOfSomeParents() {
+            return sample != null && sample.parents() >= MAX_SAMPLED_PARENTS;
         }
     }
 
@@ -142,6 +146,10 @@ public final class CascadeReport {
         }
         transactions.connection().setAutoCommit(true);
         List<String> lines = describeEffects(effects);
+        if (effects.stream().anyMatch(effect -> effect.countedRows() > 0 && effect.isOfSomeParents())) {
+            lines.add("These numbers are for the first " + number(MAX_SAMPLED_PARENTS) + " matching rows of "
+                    + displayName(table) + ".");
+        }
         long largest = cascadeCounts.stream()
                 .mapToLong(ChildRowCount::maxRowsPerParent)
                 .sum();
@@ -165,9 +173,12 @@ public final class CascadeReport {
     }
 
     private List<String> describeEffects(List<Effect> effects) throws SQLException {
-        List<Effect> shown = effects.size() <= MAX_LINES
-                ? effects
-                : effects.stream()
+        List<Effect> reached = effects.stream()
+                .filter(effect -> effect.sample() == null || effect.countedRows() > 0)
+                .toList();
+        List<Effect> shown = reached.size() <= MAX_LINES
+                ? reached
+                : reached.stream()
                         .filter(effect -> effect.countedRows() > 0)
                         .sorted(Comparator.comparingLong(Effect::countedRows).reversed())
                         .limit(MAX_LINES)
@@ -177,11 +188,10 @@ public final class CascadeReport {
         for (Effect effect : shown) {
             ForeignKey key = effect.key();
             lines.add(displayName(key.child()) + ": " + formatRowCount(effect.sample(), effect.isLowerBound()) + " "
-                    + describeOnDeleteAction(key) + " (" + describeForeignKey(key) + ")"
-                    + describeSample(effect.sample()));
+                    + describeOnDeleteAction(key) + " (" + describeForeignKey(key) + ")");
         }
         for (Effect effect : effects) {
-            if (effect.mayChangeRows() && !shown.contains(effect)) {
+            if ((isChildrenFirst || effect.mayChangeRows()) && !shown.contains(effect)) {
                 others.add(displayName(effect.key().child()));
             }
         }
@@ -299,13 +309,6 @@ public final class CascadeReport {
         }
         boolean isPartial = isLowerBound || sample.hasReachedCountLimit() || sample.parents() >= MAX_SAMPLED_PARENTS;
         return (isPartial ? "at least " : "") + number(sample.rows()) + (sample.rows() == 1 ? " row" : " rows");
-    }
-
-    private String describeSample(@Nullable ChildRowCount sample) throws SQLException {
-        return sample == null || sample.parents() < MAX_SAMPLED_PARENTS
-                ? ""
-                : ". Only the children of " + number(MAX_SAMPLED_PARENTS) + " rows of " + displayName(table)
-                        + " were counted";
     }
 
     private String describeOnDeleteAction(ForeignKey key) {

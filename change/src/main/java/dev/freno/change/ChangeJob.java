@@ -249,7 +249,15 @@ public final class ChangeJob implements AutoCloseable {
         List<TableRowCount> tables = plan.initialTableRowCounts();
         if (saved == null || earlierCheckpoint == null) {
             return new StepResult.JobReady(
-                    "", "", 0, 0, !plan().reasonToCollectKeysFirst().isEmpty(), false, tables, opened.afterStop());
+                    "",
+                    "",
+                    0,
+                    0,
+                    !plan().reasonToCollectKeysFirst().isEmpty(),
+                    false,
+                    tables,
+                    opened.afterStop(),
+                    plan.movesRowsWithoutLoss());
         }
         JobPosition position = earlierCheckpoint.position();
         return new StepResult.JobReady(
@@ -260,7 +268,8 @@ public final class ChangeJob implements AutoCloseable {
                 earlierCheckpoint.list() != null,
                 isDone,
                 TableRowCount.sum(tables, position.tables()),
-                opened.afterStop());
+                opened.afterStop(),
+                plan.movesRowsWithoutLoss());
     }
 
     /** Returns whether an earlier run has finished the job without kept rows, and has removed the job's key list. */

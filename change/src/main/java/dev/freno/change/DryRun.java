@@ -144,7 +144,14 @@ final class DryRun {
         if (rows == 0 && lockTimeout != null) {
             throw lockTimeout;
         }
-        return new DryRunResult(rows, changed, Duration.ofNanos(workedNanos), List.copyOf(warnings), examples, tables);
+        return new DryRunResult(
+                rows,
+                changed,
+                Duration.ofNanos(workedNanos),
+                List.copyOf(warnings),
+                examples,
+                tables,
+                plan.movesRowsWithoutLoss());
     }
 
     /** Lists the keys of all matching rows in memory, so that the dry run also detects a key list that is too long. */

@@ -13,6 +13,7 @@ import java.util.List;
  * @param warnings descriptions of what would be slow on a large table, such as a table scan in each chunk
  * @param examples a few matching rows, if the job has a single {@code WHERE} condition
  * @param tables the number of rows that the tried chunks would change in each table
+ * @param movesRows whether the deleted rows may be reported as moved
  */
 public record DryRunResult(
         long rows,
@@ -20,4 +21,5 @@ public record DryRunResult(
         Duration time,
         List<String> warnings,
         List<String> examples,
-        List<TableRowCount> tables) {}
+        List<TableRowCount> tables,
+        boolean movesRows) {}

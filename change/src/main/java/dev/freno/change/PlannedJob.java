@@ -47,7 +47,13 @@ record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
                         + ", which cannot roll back. If a chunk fails halfway, it changes some rows twice.");
             }
         }
-        describeCascades(transactions, plan).forEach(notices);
+        List<String> cascades = describeCascades(transactions, plan);
+        cascades.forEach(notices);
+        if (!cascades.isEmpty() && plan.copying().keepsOnlyTombstonesOrSums()) {
+            notices.accept("The job keeps only a few columns or sums of "
+                    + plan.key().table().replace("`", "")
+                    + ", so it is not a move: rows that a foreign key deletes get no copy.");
+        }
         plan.triggers().notes().forEach(notices);
         return new PlannedJob(plan, guarded.schema, canRollBack);
     }
@@ -61,7 +67,12 @@ record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBack) {
                     : new CascadeReport(transactions, table, job instanceof JobKind.ChildrenFirstDelete)
                             .describeCascades(new CascadeReport.ParentRows(rows.from(), rows.alias(), rows.where()));
         }
-        return plan.isDelete() && plan.changesOnlyRowsInChunk(plan.statements().size() - 1)
+        // The main statement of WITH gone AS (DELETE …) INSERT … writes to another table.
+        boolean deletesInWithQuery = plan.copying().keepsOnlyTombstonesOrSums()
+                && plan.job().changes().size() == 1;
+        return deletesInWithQuery
+                        || (plan.isDelete()
+                                && plan.changesOnlyRowsInChunk(plan.statements().size() - 1))
                 ? new CascadeReport(transactions, table, false).describeCascades(null)
                 : List.of();
     }

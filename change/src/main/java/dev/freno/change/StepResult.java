@@ -34,6 +34,7 @@ public sealed interface StepResult {
      * @param hasKeyList whether the job works from a list of keys that is collected before the first chunk
      * @param isDone whether an earlier run has finished the job
      * @param tables the row counts of earlier runs, with an entry for each table that the job changes
+     * @param movesRows whether the deleted rows may be reported as moved; not so beside tombstones or sums
      */
     record JobReady(
             String lastKey,
@@ -43,8 +44,22 @@ public sealed interface StepResult {
             boolean hasKeyList,
             boolean isDone,
             List<TableRowCount> tables,
-            RestartBehavior restartBehavior)
-            implements StepResult {}
+            RestartBehavior restartBehavior,
+            boolean movesRows)
+            implements StepResult {
+        /** Describes a job that moves no rows. */
+        public JobReady(
+                String lastKey,
+                String savedAt,
+                long seen,
+                long changed,
+                boolean hasKeyList,
+                boolean isDone,
+                List<TableRowCount> tables,
+                RestartBehavior restartBehavior) {
+            this(lastKey, savedAt, seen, changed, hasKeyList, isDone, tables, restartBehavior, false);
+        }
+    }
 
     /**
      * The job has found the keys of all matching rows, so no separate {@code COUNT} query is needed.

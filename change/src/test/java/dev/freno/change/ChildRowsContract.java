@@ -363,4 +363,26 @@ interface ChildRowsContract {
                         "Further foreign keys can delete or update rows of bounces.",
                         "These numbers are for the first 10,000 matching rows of users.");
     }
+
+    /** Regression: the rows of such a job were reported as moved, although their child rows had no copy. */
+    @Test
+    default void jobThatWritesTombstonesIsNoMove() throws SQLException {
+        createTenants("ON DELETE CASCADE");
+        ConcurrentWritesFixture db = database();
+        db.executeSql("CREATE TABLE tombstones (id INT, reason INT)", "CREATE TABLE old_notes (id INT, tenant INT)");
+        String rows = " FROM tenants WHERE closed AND {chunk}";
+        List<String> statements = db.isPostgres()
+                ? List.of(
+                        "WITH gone AS (DELETE" + rows + " RETURNING id) INSERT INTO tombstones SELECT id, 1 FROM gone")
+                : List.of("INSERT INTO tombstones SELECT id, 1" + rows, "DELETE" + rows);
+
+        StepResult purge =
+                db.createJob(new ChangeTask.Statements("tenants", statements)).runNextStep();
+        StepResult move = db.createJob(new ChangeTask.Delete("notes", "id > 0", "old_notes"))
+                .runNextStep();
+
+        assertThat(((StepResult.JobReady) purge).movesRows()).isFalse();
+        assertThat(((StepResult.JobReady) move).movesRows()).isTrue();
+        assertThat(db.notices).filteredOn(line -> line.endsWith("get no copy.")).hasSize(1);
+    }
 }

@@ -75,7 +75,11 @@ public record ChangePlan(
      * @param deletesOfCopiedRows the indexes of the statements that may only delete as many rows as the first statement
      *     has inserted
      */
-    public record Copying(boolean copiesAndDeletes, boolean movesRows, Set<Integer> deletesOfCopiedRows) {}
+    public record Copying(boolean copiesAndDeletes, boolean movesRows, Set<Integer> deletesOfCopiedRows) {
+        public boolean keepsOnlyTombstonesOrSums() {
+            return copiesAndDeletes && !movesRows;
+        }
+    }
 
     /** Builds the plan for a job without flags. */
     public static ChangePlan of(Connection connection, Dialect dialect, ChangeTask task) throws SQLException {
@@ -120,6 +124,11 @@ public record ChangePlan(
         return kind instanceof JobKind.Statements written
                 ? written.endsWithDelete()
                 : !(kind instanceof JobKind.Update);
+    }
+
+    /** Whether the job copies the rows that it deletes, and freno ensures that no other row is deleted with them. */
+    public boolean movesRowsWithoutLoss() {
+        return copying.movesRows() && !triggers.areAllowed();
     }
 
     /** Whether deleting a row can delete further rows of the job's table, through cascades or triggers. */

@@ -37,7 +37,7 @@ final class JobDryRun {
         OptionalLong walPosition = leftovers.beforeTrial(job);
         DryRunResult trial = tryChunkWithRetries();
         long keptWalBytes = leftovers.afterTrial(job, trial, walPosition);
-        RowTotals tried = new RowTotals(trial.tables());
+        RowTotals tried = new RowTotals(trial.tables(), trial.movesRows());
         view.printLine("Tried " + RowTotals.formatRows(trial.rows()) + " in "
                 + trial.time().toMillis() + " ms and rolled back: "
                 + tried.describe("would be ", change.pastTenseVerb()) + ".");

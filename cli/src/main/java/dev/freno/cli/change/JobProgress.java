@@ -77,11 +77,11 @@ final class JobProgress {
     }
 
     RowTotals rowsOfEarlierRuns() {
-        return new RowTotals(start.tables());
+        return new RowTotals(start.tables(), start.movesRows());
     }
 
     RowTotals rowsOfAllRuns() {
-        return latest == null ? rowsOfEarlierRuns() : new RowTotals(latest.tables());
+        return latest == null ? rowsOfEarlierRuns() : new RowTotals(latest.tables(), start.movesRows());
     }
 
     private long expectedRows() {

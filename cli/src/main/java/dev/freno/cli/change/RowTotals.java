@@ -11,18 +11,26 @@ import java.util.Locale;
  * <p>Immutable.
  *
  * @param tables one entry for each table and action, in the order of the statements
+ * @param areOfMoves whether all rows come from moves. A job that writes tombstones also inserts as many rows as it
+ *     deletes, but keeps neither those rows nor their child rows
  */
-record RowTotals(List<TableRowCount> tables) {
-    static final RowTotals NONE = new RowTotals(List.of());
+record RowTotals(List<TableRowCount> tables, boolean areOfMoves) {
+    static final RowTotals NONE = new RowTotals(List.of(), true);
+
+    RowTotals(List<TableRowCount> tables) {
+        this(tables, false);
+    }
 
     RowTotals plus(RowTotals other) {
-        return new RowTotals(TableRowCount.sum(tables, other.tables));
+        return new RowTotals(TableRowCount.sum(tables, other.tables), areOfMoves && other.areOfMoves);
     }
 
     RowTotals minus(RowTotals other) {
-        return plus(new RowTotals(other.tables.stream()
-                .map(count -> count.withRowCount(-count.rows()))
-                .toList()));
+        return plus(new RowTotals(
+                other.tables.stream()
+                        .map(count -> count.withRowCount(-count.rows()))
+                        .toList(),
+                other.areOfMoves));
     }
 
     /** Returns the number of rows in these totals that have the same table and action as {@code entry}. */
@@ -39,7 +47,8 @@ record RowTotals(List<TableRowCount> tables) {
 
     /** Whether the rows were copied to one table and deleted from another. */
     boolean isArchiveMove() {
-        return tables.size() == 2
+        return areOfMoves
+                && tables.size() == 2
                 && tables.getFirst().action() == Action.INSERTED
                 && tables.getLast().action() == Action.DELETED
                 && tables.getFirst().rows() == tables.getLast().rows();

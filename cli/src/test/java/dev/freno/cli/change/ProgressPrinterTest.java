@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProgressPrinterTest {
     private static final String BEHIND = """
@@ -298,6 +300,25 @@ class ProgressPrinterTest {
         view.printFinishedSummary();
         assertThat(printedText())
                 .isEqualTo("Done: 0 rows deleted from items and 432 rows deleted from orders, in 0.0 s.");
+    }
+
+    /** Regression: a job that copied a few columns, and whose cascade deleted child rows, reported its rows as moved. */
+    @ParameterizedTest
+    @CsvSource({
+        "true, 9 rows moved from posts to old_posts",
+        "false, 9 rows inserted into old_posts and 9 rows deleted from posts"
+    })
+    void onlyAMoveReportsItsRowsAsMoved(boolean movesRows, String summary) {
+        view.onJobStarted(
+                "posts",
+                "changed",
+                new StepResult.JobReady(
+                        "", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES, movesRows));
+        List<TableRowCount> tables = List.of(
+                new TableRowCount("old_posts", Action.INSERTED, 9), new TableRowCount("posts", Action.DELETED, 9));
+        view.onChunkCommitted(chunk(9, 9, tables, true));
+        view.printFinishedSummary();
+        assertThat(printedText()).startsWith("Done: " + summary);
     }
 
     @Test

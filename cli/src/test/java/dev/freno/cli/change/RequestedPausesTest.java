@@ -22,7 +22,7 @@ class RequestedPausesTest {
     private static String estimate(TimingOptions timing) {
         List<TableRowCount> tables = List.of(
                 new TableRowCount("items", Action.DELETED, 2_000), new TableRowCount("orders", Action.DELETED, 1_000));
-        DryRunResult trial = new DryRunResult(1_000, 1_000, Duration.ofMillis(20), List.of(), List.of(), tables);
+        DryRunResult trial = new DryRunResult(1_000, 1_000, Duration.ofMillis(20), List.of(), List.of(), tables, false);
         return JobDryRun.estimateDuration(trial, 1_000_000, timing);
     }
 

@@ -93,7 +93,7 @@ final class ChunkTransaction {
             transactions.beginChunk(
                     hasLockTimeout ? TransactionPurpose.CHANGE : TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT,
                     hasOneSnapshot);
-            sql.prepareTransaction(transactions.connection());
+            sql.prepareTransaction(transactions.connection(), request.rows());
             if (!canRollBack) {
                 transactions.requireWritableServer();
                 schema.confirm(transactions.connection(), false);

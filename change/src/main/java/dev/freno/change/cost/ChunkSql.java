@@ -41,6 +41,9 @@ public final class ChunkSql {
             "SET LOCAL cpu_tuple_cost = 1; SET LOCAL cpu_index_tuple_cost = 0.5;"
                     + " SET LOCAL random_page_cost = 1; SET LOCAL jit = off; SET LOCAL max_parallel_workers_per_gather = 0";
 
+    /** With the default costs, PostgreSQL also scans a table for a list of about a hundredth of its keys. */
+    private static final int LONG_KEY_LIST = 500;
+
     private final TableKey key;
     private final String alias;
     private final boolean joinsOnPostgres;
@@ -204,6 +207,15 @@ public final class ChunkSql {
     /** Adjusts the server's query planner for the rest of a chunk's transaction. */
     public void prepareTransaction(Connection connection) throws SQLException {
         if (joinsOnPostgres) {
+            Sql.execute(connection, PREFER_INDEX_LOOKUPS);
+        }
+    }
+
+    /** Like {@link #prepareTransaction(Connection)}, for a transaction that changes these rows. */
+    public void prepareTransaction(Connection connection, ChunkRows rows) throws SQLException {
+        boolean hasLongList =
+                rows instanceof ChunkRows.ByKeys listed && listed.keys().size() >= LONG_KEY_LIST;
+        if (joinsOnPostgres || (hasLongList && statements.get(0).isPostgres())) {
             Sql.execute(connection, PREFER_INDEX_LOOKUPS);
         }
     }

@@ -1,11 +1,19 @@
 package dev.freno.change.cost;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.sql.ChunkRows;
+import dev.freno.change.sql.Dialect;
+import dev.freno.change.sql.RowKey;
 import dev.freno.change.sql.Sql;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -119,5 +127,27 @@ class CostPostgresIT extends CostContract {
             })
     void suggestionForALoopOfPostgresqlHasNoScaffolding(String loop, String simple) {
         assertSuggestion(loop, simple);
+    }
+
+    /** Regression: a chunk of a few thousand keys scanned the whole table. */
+    @Test
+    void chunkWithALongListOfKeysUsesTheIndex() throws SQLException {
+        try (Connection connection = connect()) {
+            Dialect dialect = Dialect.of(connection);
+            ChangePlan plan = ChangePlan.of(connection, dialect, new ChangeTask.Delete("replies", "kind > 3", null));
+            ChunkRows keys = new ChunkRows.ByKeys(IntStream.range(0, 2_000)
+                    .mapToObj(id -> RowKey.decode(Integer.toString(5 * id)))
+                    .toList());
+            connection.setAutoCommit(false);
+
+            new ChunkSql(connection, dialect, plan).prepareTransaction(connection, keys);
+
+            Sql.Condition chunk = plan.key().chunkCondition(keys);
+            assertThat(Sql.queryColumn(
+                            connection,
+                            "EXPLAIN DELETE FROM replies WHERE " + chunk.sql(),
+                            chunk.values().toArray()))
+                    .noneMatch(step -> step.contains("Seq Scan"));
+        }
     }
 }

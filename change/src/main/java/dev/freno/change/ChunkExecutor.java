@@ -253,12 +253,13 @@ final class ChunkExecutor {
     long executeNextChunk(TouchedKeys touched) throws SQLException {
         LockedRows.Attempt attempt = null;
         long rowsOfWithQueries;
+        long startNanos = System.nanoTime();
         try {
             attempt = lockedRows.nextAttempt(checkpoint, size.rowsPerChunk());
             rowsOfWithQueries = changeChunk(attempt, touched);
         } catch (SQLException failed) {
             lockedRows.onFailure(failed, checkpoint, attempt);
-            throw slowChunks.onFailure(failed, size, plan);
+            throw slowChunks.onFailure(failed, Duration.ofNanos(System.nanoTime() - startNanos), size, plan);
         }
         lockedRows.onCommitted(attempt);
         slowChunks.onSuccess(size, plan);

@@ -185,13 +185,15 @@ final class DryRun {
     private JobPosition runTrialChunkUntilItFits(
             Chunker chunker, ChunkWriter writer, JobPosition before, int wantedRows) throws SQLException {
         while (true) {
+            long startNanos = System.nanoTime();
             try {
                 boolean hasShrunk = size.rowsPerChunk() < FIRST_ROWS;
                 return runTrialChunk(chunker, writer, before, hasShrunk ? size.rowsPerChunk() : wantedRows);
             } catch (RepeatChunkException repeated) {
                 throw repeated;
             } catch (SQLException failed) {
-                if (!(slowChunks.onFailure(failed, size, plan) instanceof RepeatChunkException)) {
+                Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
+                if (!(slowChunks.onFailure(failed, time, size, plan) instanceof RepeatChunkException)) {
                     throw failed;
                 }
                 transactions.rollback();

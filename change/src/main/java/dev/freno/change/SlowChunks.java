@@ -7,12 +7,13 @@ import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.TransactionRunner;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
  * Handles the chunks that take too long, in a job and in a dry run. After a statement timeout, the chunk is repeated with
- * fewer rows. Only the timeout of a single row reaches the caller, which may then allow more time. If even tiny chunks
- * are slow, the user is told the likely cause, once.
+ * fewer rows. Only a timeout that fewer rows would not avoid reaches the caller, which may then allow more time. If even
+ * tiny chunks are slow, the user is told the likely cause, once.
  *
  * <p>Not thread-safe.
  */
@@ -30,17 +31,22 @@ final class SlowChunks {
     }
 
     /** Returns the exception to throw for a chunk that has failed: a {@link RepeatChunkException} if it can shrink. */
-    SQLException onFailure(SQLException failed, ChunkSize size, ChangePlan plan) {
+    SQLException onFailure(SQLException failed, Duration time, ChunkSize size, ChangePlan plan) {
         SqlFailure failure = SqlFailure.of(failed);
         if (failure.kind() != SqlFailure.Kind.SLOW || transactions.isCommitInDoubt()) {
             return failed;
         }
-        if (size.shrinkAfterTimeout()) {
+        if (size.shrinkAfterTimeout(time)) {
             notices.accept("retrying a chunk: " + failure.message());
             return new RepeatChunkException("the chunk has hit the statement timeout", failed);
         }
         transactions.rollBackOrDisconnect();
-        explain("even the smallest chunk has hit the statement timeout.", GENERAL_CAUSES, plan);
+        explain(
+                size.isSmallest()
+                        ? "even the smallest chunk has hit the statement timeout."
+                        : "a chunk has a fixed cost that is close to the statement timeout.",
+                GENERAL_CAUSES,
+                plan);
         return failed;
     }
 

@@ -45,6 +45,10 @@ public final class ChunkSize {
     /** The most rows that a chunk may have because of a recent timeout. */
     private double ceiling = MAX_ROWS;
 
+    /** How long the chunk ran whose timeout has set the ceiling. */
+    private long ceilingTimeoutNanos = Long.MAX_VALUE;
+
+    private boolean hasLastChunkTimedOut;
     private int slowTinyChunks;
 
     /**
@@ -70,6 +74,7 @@ public final class ChunkSize {
     /** Adapts the chunk size to the duration of the last chunk and the number of rows that the chunk changed. */
     public void adaptToLastChunk(Duration time, int changed) {
         TimedChunk chunk = new TimedChunk(rows, changed, Math.max(0, time.toNanos()));
+        hasLastChunkTimedOut = false;
         ceiling = Math.min(MAX_ROWS, ceiling * CEILING_GROWTH);
         if (fixedCost.wasSkippedBy(chunk)) {
             adaptToSkippingChunk(chunk);
@@ -96,6 +101,7 @@ public final class ChunkSize {
         double nanos = (double) Math.max(1, chunk.nanos() - fixedCost.leastNanos());
         boolean isDense = chunk.changed() > rows / 2;
         if (hasNewFixedCost) {
+            ceiling = fixedCost.canTake(ceilingTimeoutNanos) ? MAX_ROWS : ceiling;
             nanosPerChange = GUESSED_NANOS_PER_CHANGE;
         } else if (isDense) {
             nanosPerChange = Math.max((nanos - overheadNanos) / chunk.changed(), 0.9 * nanosPerChange);
@@ -116,13 +122,28 @@ public final class ChunkSize {
         rows = Math.max(1, Math.min(rows, maxRows));
     }
 
+    public boolean isSmallest() {
+        return fixedRows > 0 || rows == 1;
+    }
+
     public boolean areTinyChunksSlow() {
         return slowTinyChunks >= SLOW_TINY_CHUNKS;
     }
 
-    /** Shrinks the chunk after a statement timeout. Returns false if it cannot shrink, and so needs more time. */
-    public boolean shrinkAfterTimeout() {
-        boolean canShrink = fixedRows == 0 && rows > 1;
+    /**
+     * Shrinks the chunk after a statement timeout. Returns false if the chunk needs more time instead, because it has one
+     * row, or because the fixed cost is close to the timeout. A second timeout in a row is blamed on the rows.
+     *
+     * @param time how long the chunk has run
+     */
+    public boolean shrinkAfterTimeout(Duration time) {
+        boolean isDueToFixedCost = !hasLastChunkTimedOut && fixedCost.canTake(time.toNanos());
+        hasLastChunkTimedOut = true;
+        if (isDueToFixedCost) {
+            return false;
+        }
+        ceilingTimeoutNanos = time.toNanos();
+        boolean canShrink = !isSmallest();
         ceiling = canShrink ? rows / 2.0 : MAX_ROWS;
         rows = Math.max(1, Math.min(FIRST_ROWS, rows / DIVISOR_AFTER_TIMEOUT));
         return canShrink;

@@ -101,4 +101,9 @@ final class FixedCost {
         }
         return variation;
     }
+
+    /** Whether the cost alone can take this long, however few rows a chunk has. */
+    boolean canTake(long nanos) {
+        return leastNanos > targetNanos && MAX_SPREAD * leastNanos > nanos;
+    }
 }

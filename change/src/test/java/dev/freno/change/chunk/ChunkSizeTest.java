@@ -67,15 +67,15 @@ class ChunkSizeTest {
             size.adaptToLastChunk(Duration.ofMillis(1), 0);
         }
         for (int rows : new int[] {100, 10, 1}) {
-            assertThat(size.shrinkAfterTimeout()).isTrue();
+            assertThat(size.shrinkAfterTimeout(Duration.ofSeconds(1))).isTrue();
             assertThat(size.rowsPerChunk()).isEqualTo(rows);
         }
-        assertThat(size.shrinkAfterTimeout()).isFalse();
+        assertThat(size.shrinkAfterTimeout(Duration.ofSeconds(1))).isFalse();
     }
 
     @Test
     void chunkStaysBelowTheSizeThatHasJustTimedOut() {
-        size.shrinkAfterTimeout();
+        size.shrinkAfterTimeout(Duration.ofSeconds(1));
         for (int i = 0; i < 10; i++) {
             size.adaptToLastChunk(Duration.ofMillis(1), size.rowsPerChunk());
         }
@@ -164,6 +164,31 @@ class ChunkSizeTest {
             assertThat(done == 0 ? 0 : matches).isLessThanOrEqualTo(4);
             done += size.rowsPerChunk();
             size.adaptToLastChunk(Duration.ofMillis(1 + 300L * matches), matches);
+        }
+    }
+
+    /** Regression: each timeout that the fixed cost caused threw the job back to chunks of one row. */
+    @ParameterizedTest
+    @CsvSource({"1, 600", "5, 600", "5, 900", "5, 3000", "100, 600", "100, 3000"})
+    void fixedCostNearTheTimeoutGetsMoreTime(int period, int millis) {
+        for (int seed = 0; seed < 20; seed++) {
+            Random random = new Random(seed);
+            ChunkSize slow = new ChunkSize(Duration.ofMillis(50), 0);
+            Duration timeout = Duration.ofSeconds(1);
+            int payments = 0;
+            for (int done = 0; done < 50_000; ) {
+                int matches = countMatches(done, slow.rowsPerChunk(), period, 1);
+                payments += matches > 0 ? 1 : 0;
+                Duration time = Duration.ofMillis(matches > 0 ? random.nextInt(millis, 2 * millis) : 2);
+                if (time.compareTo(timeout) < 0) {
+                    done += slow.rowsPerChunk();
+                    slow.adaptToLastChunk(time, matches);
+                } else if (!slow.shrinkAfterTimeout(timeout)) {
+                    slow.halveAfterFailure();
+                    timeout = timeout.multipliedBy(2);
+                }
+            }
+            assertThat(payments).as("seed %d", seed).isLessThanOrEqualTo(40);
         }
     }
 

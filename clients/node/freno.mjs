@@ -52,6 +52,9 @@ export class Permission {
   #validUntil = -Infinity;
   #priority;
   #getsTurns = true; // false while freno answers a request for a turn with a plain permission
+  /** @type {Claim | undefined} */
+  #latestClaim;
+  #hasSeenConcurrentTasks = false;
   #understood = false;
   #told = "";
 
@@ -86,7 +89,7 @@ export class Permission {
    * transactions: they would keep their locks meanwhile.
    */
   async wait() {
-    const claim = claimWorker(this.#store);
+    const claim = this.#claimWorker();
     try {
       await this.#awaitTurn(claim.worker);
     } finally {
@@ -102,7 +105,7 @@ export class Permission {
    * @returns {Promise<T>}
    */
   async turn(chunk) {
-    const claim = claimWorker(this.#store);
+    const claim = this.#claimWorker();
     const { worker } = claim;
     const isLoop = performance.now() - worker.blockEnded < MILLIS_BETWEEN_ROWS;
     try {
@@ -120,7 +123,7 @@ export class Permission {
 
   /** Ends this task's turn, if it holds one, so that other workers need not wait for it. Never rejects. */
   async endTurn() {
-    const claim = CLAIMS.getStore()?.get(this.#store);
+    const claim = this.#findClaim();
     if (claim?.isFree) {
       await this.#endTurn(claim.worker);
     }
@@ -131,6 +134,35 @@ export class Permission {
     const refusal = await this.#checkPlainly();
     this.#tell(refusal);
     return refusal && (Number.parseInt(refusal.retryAfter, 10) || MILLIS_PER_QUESTION / 1000);
+  }
+
+  /**
+   * Finds the worker of the current task. JavaScript has no task ids, so each wait leaves a claim in the async context.
+   * Only one later wait can take that claim over. A loop thus stays one worker, while tasks that inherit a claim that is
+   * still waiting, or was already taken over, become new workers. Call it before the first await.
+   *
+   * @returns {Claim}
+   */
+  #claimWorker() {
+    const previous = this.#findClaim();
+    const worker = previous?.isFree
+      ? previous.worker
+      : { id: randomUUID(), turnOf: "", reusableUntil: -Infinity, blockEnded: -Infinity };
+    if (previous) {
+      this.#hasSeenConcurrentTasks ||= !previous.isFree;
+      previous.isFree = false;
+    }
+    this.#latestClaim = { worker, isFree: false };
+    CLAIMS.enterWith(claimsWith(this.#store, this.#latestClaim));
+    return this.#latestClaim;
+  }
+
+  /**
+   * The async context does not return from a function to the loop that awaits it. So a job counts as one worker until
+   * two of its tasks have competed for a claim.
+   */
+  #findClaim() {
+    return CLAIMS.getStore()?.get(this.#store) ?? (this.#hasSeenConcurrentTasks ? undefined : this.#latestClaim);
   }
 
   /** @param {Worker} worker */
@@ -267,25 +299,6 @@ export class Permission {
  *   check that has given the worker its turn, or empty without a turn
  * @typedef {{ worker: Worker, isFree: boolean }} Claim
  */
-
-/**
- * Finds the worker of the current task. JavaScript has no task ids, so each wait leaves a claim in the async context.
- * Only one later wait can take that claim over. A loop thus stays one worker, while tasks that inherit a claim that is
- * still waiting, or was already taken over, become new workers. Call it before the first await.
- *
- * @param {string} store
- * @returns {Claim}
- */
-function claimWorker(store) {
-  const inherited = CLAIMS.getStore()?.get(store);
-  const worker = inherited?.isFree
-    ? inherited.worker
-    : { id: randomUUID(), turnOf: "", reusableUntil: -Infinity, blockEnded: -Infinity };
-  if (inherited) inherited.isFree = false;
-  const claim = { worker, isFree: false };
-  CLAIMS.enterWith(claimsWith(store, claim));
-  return claim;
-}
 
 /**
  * @param {string} store

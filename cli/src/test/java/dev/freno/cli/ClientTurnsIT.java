@@ -64,8 +64,10 @@ class ClientTurnsIT {
 
                     const loop = new Permission("job", "turns", { lowPriority: true });
                     await loop.retryAfter();
-                    await loop.wait();
-                    await loop.wait();
+                    // Regression: each call of such a function was a new worker, whose turn never ended.
+                    const readAndWait = () => new Promise(setImmediate).then(() => loop.wait());
+                    await readAndWait();
+                    await readAndWait();
 
                     const shared = new Permission("job", "long-turns");
                     await shared.wait();

@@ -80,7 +80,7 @@ class GaleraIT {
                     .execute(
                             "set global gtid_slave_pos = '" + outside.primary().queryText("select @@gtid_binlog_pos")
                                     + "'",
-                            "change master to master_host = '127.0.0.1', master_port = %d, master_user = '%s', master_password = '%s', master_use_gtid = slave_pos"
+                            "change master to master_host = '127.0.0.1', master_port = %d, master_user = '%s', master_password = '%s', master_use_gtid = slave_pos, master_ssl = 0, master_ssl_verify_server_cert = 0"
                                     .formatted(outside.primary().port(), freno.name(), freno.password()),
                             "start slave");
             try (ProbedStore store = ProbedStore.of(freno, "lag").setHosts(List.of(first, second))) {

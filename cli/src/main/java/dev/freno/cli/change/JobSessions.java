@@ -167,7 +167,8 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
 
     /**
      * Sets PostgreSQL's timeouts for the current transaction only, because a pooler gives the session to another
-     * application afterwards. Also sets {@code extra_float_digits}, so that a role's setting cannot round
+     * application afterwards. Behind a pooler, this is also the only place that names the session. Also sets
+     * {@code extra_float_digits}, so that a role's setting cannot round
      * floating-point keys, which freno reads as text. Returns the row that identifies the backend.
      */
     private Map<String, String> setPostgresTimeouts(
@@ -176,11 +177,13 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
                         connection,
                         "SELECT set_config('lock_timeout', ?, true), set_config('statement_timeout', ?, true),"
                                 + " set_config('idle_in_transaction_session_timeout', ?, true),"
+                                + " set_config('application_name', ?, true),"
                                 + " set_config('extra_float_digits', '3', true), " + CHECK_CLIENT_CONNECTION + ", "
                                 + ServerSession.PostgreSql.IDENTITY,
                         Long.toString(hasLockTimeout ? lockTimeout().toMillis() : 0),
                         Long.toString(statementTimeout.toMillis()),
-                        Long.toString(IDLE_TRANSACTION_TIMEOUT.toMillis()))
+                        Long.toString(IDLE_TRANSACTION_TIMEOUT.toMillis()),
+                        database.url().effectiveApplicationName())
                 .getFirst();
     }
 

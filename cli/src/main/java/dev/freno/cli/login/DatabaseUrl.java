@@ -144,6 +144,11 @@ public record DatabaseUrl(
         return isForMonitoring() ? "freno" : settings.getOrDefault(SESSION_NAME, "freno change");
     }
 
+    /** Returns the {@code application_name} of a job: the one that the user has set, or else freno's own. */
+    public String effectiveApplicationName() {
+        return optionsFor(LoginOptions.Use.JOB_SESSION).getOrDefault("ApplicationName", applicationName());
+    }
+
     /** Returns this address with another {@link #applicationName}. One that the user has set still takes precedence. */
     public DatabaseUrl withSessionName(String name) {
         return withSetting(SESSION_NAME, name);

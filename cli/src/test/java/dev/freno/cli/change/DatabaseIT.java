@@ -121,6 +121,31 @@ class DatabaseIT {
         }
     }
 
+    /** Regression: PgBouncer before 1.22 passed the job's application_name on to the application's sessions. */
+    @Test
+    @NeedsProgram(Program.PGBOUNCER)
+    void jobsAndProbesLeaveNoNameOnAPooledConnection() throws IOException, SQLException {
+        lab.primary().execute("grant pg_monitor to job");
+        int port = FreePorts.allocate();
+        Database database = job("127.0.0.1:" + port, "");
+        try (ChildProcess _ = startPooler(port, 1);
+                JobSessions sessions = new JobSessions(database, ServerRolesIT.PACE, warning -> {})) {
+            Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
+            try (Connection session = sessions.open()) {
+                String named = "select count(*) from pg_stat_activity where application_name <> '' and pid = "
+                        + Sql.queryString(session, "SELECT pg_backend_pid()");
+                WatchedDatabase.start(database, session, watching(), _ -> {}).close();
+                assertThat(lab.primary().queryLong(named)).isZero();
+
+                session.setAutoCommit(false);
+                sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
+                assertThat(Sql.queryString(session, "SHOW application_name")).isEqualTo("freno change");
+                session.commit();
+                assertThat(Sql.queryString(session, "SHOW application_name")).isEmpty();
+            }
+        }
+    }
+
     /** The backend of a transaction differs from the process id that the pooler reports at login. */
     @Test
     @NeedsProgram(Program.PGBOUNCER)

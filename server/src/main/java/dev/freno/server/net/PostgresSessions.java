@@ -8,6 +8,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Properties;
@@ -17,12 +18,15 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.postgresql.Driver;
+import org.postgresql.PGConnection;
 import org.postgresql.ssl.WrappedFactory;
 
 /** Opens every connection of freno to PostgreSQL, so that jobs and probes get the same protections. */
 public final class PostgresSessions {
     /** The SQLSTATE with which {@code pg_hba.conf} rejects a connection. */
     private static final String NOT_AUTHORIZED = "28000";
+
+    private static final String APPLICATION_NAME = "ApplicationName";
 
     /** The login that this thread is performing, for the classes that the driver instantiates by name. */
     private static final ScopedValue<Attempt> ATTEMPT = ScopedValue.newInstance();
@@ -103,15 +107,37 @@ public final class PostgresSessions {
         try {
             Connection connection = ScopedValue.where(ATTEMPT, attempt).call(() -> new Driver().connect(url, options));
             attempt.isLoggedIn = true;
-            return Objects.requireNonNull(connection, "the driver does not accept the host name");
+            Objects.requireNonNull(connection, "the driver does not accept the host name");
+            nameUnlessPooled(connection, request.sessionOptions().getOrDefault(APPLICATION_NAME, ""));
+            return connection;
         } catch (SQLException | RuntimeException refused) {
             attempt.socket.closeQuietly();
             throw refused;
         }
     }
 
+    /**
+     * Returns an SQL condition that is false behind a pooler such as PgBouncer. The process id that a pooler sends at login is
+     * not that of a backend.
+     */
+    public static String directConnectionCondition(Connection connection) throws SQLException {
+        return "pg_backend_pid() = " + connection.unwrap(PGConnection.class).getBackendPID();
+    }
+
+    /** PgBouncer before 1.22 would pass the name on to each later client of the backend that has no name of its own. */
+    private static void nameUnlessPooled(Connection connection, String name) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(
+                "SELECT set_config('application_name', ?, false) WHERE " + directConnectionCondition(connection))) {
+            statement.setString(1, name);
+            statement.execute();
+        }
+    }
+
     private static Properties buildDriverOptions(SessionRequest request, LoginTls tls) {
         Properties options = request.buildDriverOptions();
+        // With a known minimum version, the driver sends the empty name at login, instead of in a statement of its own.
+        options.setProperty(APPLICATION_NAME, "");
+        options.putIfAbsent("assumeMinServerVersion", "9.0");
         if (request.login().clearText() != ClearTextPassword.ALLOWED) {
             options.setProperty("requireAuth", "!password");
         }

@@ -18,7 +18,8 @@ public enum SessionCounter {
         private static final String ACTIVE_SESSIONS = """
                 SELECT count(*) FROM pg_catalog.pg_stat_get_activity(NULL)
                 WHERE (backend_xmin IS NOT NULL OR backend_xid IS NOT NULL) AND usesysid IS NOT NULL AND datid IS NOT NULL
-                  AND pid <> pg_backend_pid() AND application_name <> 'freno' AND application_name NOT LIKE 'freno %'""";
+                  AND pid <> pg_backend_pid() AND application_name <> 'freno' AND application_name NOT LIKE 'freno %'
+                  AND query NOT LIKE '/* freno %'""";
 
         // If the state is hidden, a session without a snapshot is idle in its transaction, or is committing.
         private static final String ONLY_WAITING = """

@@ -1,5 +1,6 @@
 package dev.freno.server.stores.postgresql;
 
+import dev.freno.server.net.PostgresSessions;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.net.TimeLimitedDatabaseSocket;
@@ -11,6 +12,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -18,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  * server-side prepared statements.
  */
 final class PostgresConnection extends SqlConnection {
+    private static final String BACKEND = "concat_ws(' ', pid, extract(epoch from backend_start))";
     private static final int ATTEMPTS = 10;
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -31,12 +34,28 @@ final class PostgresConnection extends SqlConnection {
     private static final long CONFLICT_RETRY_NANOS = Duration.ofMillis(200).toNanos();
 
     private final Map<String, PreparedStatement> statements = new HashMap<>();
-    private final long pid;
+
+    /** The start of each query. Behind a pooler, only this comment identifies the query's backend; otherwise it is empty. */
+    private final String comment;
+
+    /** The condition on {@code pg_stat_activity} that only this connection's backend meets, on whichever server. */
+    private final String backendCondition;
 
     PostgresConnection(Connection driver, TimeLimitedDatabaseSocket socket, InetAddress address) throws SQLException {
         super(driver, socket, address);
-        this.pid = Long.parseLong(String.valueOf(
-                executeWithoutBackoff("select pg_backend_pid()", 1).rows().getFirst()[0]));
+        QueryResult direct = super.executeWithoutBackoff(
+                "select " + BACKEND + " from pg_stat_get_activity(pg_backend_pid()) where "
+                        + PostgresSessions.directConnectionCondition(driver),
+                1);
+        if (direct.rowCount() == 0) {
+            this.comment = "/* freno probe "
+                    + Long.toHexString(ThreadLocalRandom.current().nextLong()) + " */ ";
+            this.backendCondition = "state = 'active' and query like '" + comment + "%'";
+        } else {
+            this.comment = "";
+            this.backendCondition = "application_name = 'freno' and " + BACKEND + " = '"
+                    + String.valueOf(direct.rows().getFirst()[0]).replaceAll("[^\\d. ]", "") + "'";
+        }
     }
 
     /**
@@ -63,11 +82,11 @@ final class PostgresConnection extends SqlConnection {
         if (sql.indexOf('?') >= 0) {
             // Send the query as a plain statement. A question mark in it is a PostgreSQL operator, which a
             // PreparedStatement would mistake for a parameter.
-            return super.executeWithoutBackoff(sql, maxRows);
+            return super.executeWithoutBackoff(comment + sql, maxRows);
         }
         PreparedStatement statement = statements.get(sql);
         if (statement == null) {
-            statement = jdbcConnection().prepareStatement(sql);
+            statement = jdbcConnection().prepareStatement(comment + sql);
             statements.put(sql, statement);
         }
         try (ResultSet answer = statement.executeQuery()) {
@@ -75,15 +94,12 @@ final class PostgresConnection extends SqlConnection {
         }
     }
 
-    /**
-     * Terminates the backend of an earlier connection. Only freno's own sessions are matched, because the address may
-     * lead to another server by now.
-     */
+    /** Terminates the backend of an earlier connection; behind a pooler, only while it runs a query of that connection. */
     @Override
     public boolean killSessionOfOldConnection(SqlConnection earlier) throws SQLException {
-        long earlierPid = earlier instanceof PostgresConnection other ? other.pid : 0;
+        String backend = earlier instanceof PostgresConnection other ? other.backendCondition : "false";
         String terminate = "select pg_terminate_backend(pid) from pg_stat_activity"
-                + " where usename = session_user and application_name = 'freno' and pid = " + earlierPid;
+                + " where usename = session_user and " + backend;
         for (int i = 0; i < ATTEMPTS; i++) {
             if (super.executeWithoutBackoff(terminate, 1).rowCount() == 0) {
                 return true;

@@ -27,6 +27,7 @@ final class ReplayDelayFinder {
               extract(epoch from clock_timestamp() - query.xact_start)
             from pg_stat_activity startup left join pg_stat_activity query
               on query.backend_type = 'client backend' and query.xact_start is not null and query.application_name <> 'freno'
+                and query.query not like '/* freno probe %'
             where startup.backend_type = 'startup'
             order by startup.wait_event_type = 'Lock' and query.pid in (
                 select owner.pid from pg_locks wanted join pg_locks owner using (database, relation)

@@ -124,7 +124,7 @@ final class WalConsumerMonitor {
                 null::xid as xmin
               from pg_stat_activity
               where (backend_xid is not null or backend_xmin is not null) and current_database() in (datname, 'postgres')
-                and datname is not null and application_name <> 'freno'
+                and datname is not null and application_name <> 'freno' and query not like '/* freno probe %'
                 and pid not in (select pid from pg_stat_replication where state <> 'startup')
                 and pid not in (select pid from pg_stat_progress_vacuum)
               union all

@@ -2,6 +2,9 @@ package dev.freno.cli.change;
 
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.Sql;
+import dev.freno.server.net.MySqlSessionId;
+import dev.freno.server.net.PostgresSessions;
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -19,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
 
 /**
  * A connection of a job whose running statement can be cancelled from another connection, with {@code pg_cancel_backend}
@@ -64,7 +66,7 @@ final class CancellableSession implements InvocationHandler {
 
     /**
      * The comment by which a statement is found behind a PostgreSQL pooler while its backend is unknown, as in
-     * auto-commit mode. Empty for a direct connection.
+     * auto-commit mode. Behind a MySQL proxy, it shows that the session is not the job's own. Empty for a direct connection.
      */
     private final String marker;
 
@@ -100,7 +102,10 @@ final class CancellableSession implements InvocationHandler {
             if (isPostgres) {
                 return ofPostgres(connection);
             }
-            CancellableSession session = new CancellableSession(connection, ServerSession.MySql.of(connection), "");
+            MySqlSessionId id = MySqlSessionId.of(connection);
+            CancellableSession session = id == null
+                    ? new CancellableSession(connection, new ServerSession.BehindMySqlProxy(), newMarker())
+                    : new CancellableSession(connection, new ServerSession.MySql(id), "");
             session.readDefaultDatabase();
             return session;
         } catch (SQLException failure) {
@@ -109,17 +114,20 @@ final class CancellableSession implements InvocationHandler {
         }
     }
 
-    /** A pooler such as PgBouncer is detected by the process id that it sends at login, which is not the backend's. */
+    private static String newMarker() {
+        return "/* freno " + Long.toHexString(ThreadLocalRandom.current().nextLong()) + " */ ";
+    }
+
     private static CancellableSession ofPostgres(Connection connection) throws SQLException {
-        Map<String, String> identity = Sql.queryRows(connection, "SELECT " + ServerSession.PostgreSql.IDENTITY)
+        Map<String, String> identity = Sql.queryRows(
+                        connection,
+                        "SELECT " + ServerSession.PostgreSql.IDENTITY + ", ("
+                                + PostgresSessions.directConnectionCondition(connection) + ")::int AS direct")
                 .getFirst();
-        String pidAtLogin =
-                Integer.toString(connection.unwrap(PGConnection.class).getBackendPID());
-        if (pidAtLogin.equals(identity.get("pid"))) {
+        if ("1".equals(identity.get("direct"))) {
             return new CancellableSession(connection, ServerSession.PostgreSql.byPid(identity, "backend_start"), "");
         }
-        String marker =
-                "/* freno " + Long.toHexString(ThreadLocalRandom.current().nextLong()) + " */ ";
+        String marker = newMarker();
         return new CancellableSession(connection, ServerSession.PostgreSql.byComment(marker), marker);
     }
 
@@ -148,7 +156,7 @@ final class CancellableSession implements InvocationHandler {
             // Watchdogs such as pt-kill end long queries. The job does not need its count, and so continues.
             failureListener = _ -> {};
         }
-        if (!marker.isEmpty() && isInTransaction) {
+        if (!marker.isEmpty() && isInTransaction && !postgresIdentity.isEmpty()) {
             backend = ServerSession.PostgreSql.byPid(postgresIdentity, "xact_start");
         }
     }
@@ -226,7 +234,11 @@ final class CancellableSession implements InvocationHandler {
         return purpose;
     }
 
-    /** Whether a PostgreSQL pooler, such as PgBouncer, stands between this connection and the server. */
+    boolean canBeCancelled() {
+        return !(sessionBackend instanceof ServerSession.BehindMySqlProxy);
+    }
+
+    /** Whether a pooler, such as PgBouncer or ProxySQL, stands between this connection and the server. */
     boolean isBehindPooler() {
         return !marker.isEmpty();
     }
@@ -257,11 +269,11 @@ final class CancellableSession implements InvocationHandler {
         }
         isCancelled = true;
         isClosed = true;
-        // Abort on another thread: MariaDB's driver first opens a second connection, which can hang.
+        // Abort on another thread, because closing a TLS connection can hang.
         Thread.ofVirtual().start(() -> {
             try {
-                connection.abort(Runnable::run);
-            } catch (SQLException alreadyClosed) {
+                sessionBackend.abort(connection);
+            } catch (IOException | SQLException alreadyClosed) {
                 // The connection is closed already, so there is nothing left to abort.
             }
         });

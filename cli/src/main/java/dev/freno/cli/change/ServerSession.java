@@ -1,6 +1,9 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.sql.Sql;
+import dev.freno.server.net.MySqlSessionId;
+import dev.freno.server.net.MySqlSessions;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,33 +20,39 @@ import java.util.Objects;
 sealed interface ServerSession {
     void cancel(Connection other) throws SQLException;
 
-    /**
-     * A session on MySQL or MariaDB.
-     *
-     * @param server identifies the server. After a failover, the same host name leads to another server, on which the
-     *     connection id belongs to another session
-     */
-    record MySql(long id, String server) implements ServerSession {
-        private static final String SERVER = "CONCAT_WS(':', @@hostname, @@port, @@server_id)";
+    /** Closes this session's connection while another thread waits for a statement. */
+    void abort(Connection own) throws IOException, SQLException;
+
+    /** A session behind a proxy such as ProxySQL, where {@code KILL QUERY} could cancel another client's statement. */
+    record BehindMySqlProxy() implements ServerSession {
+        @Override
+        public void cancel(Connection other) {}
+
+        @Override
+        public void abort(Connection own) throws IOException, SQLException {
+            MySqlSessions.closeSocket(own);
+        }
+    }
+
+    /** A session on MySQL or MariaDB. */
+    record MySql(MySqlSessionId id) implements ServerSession {
         private static final int NOT_OWNER = 1095;
         private static final int MAX_KILL_ATTEMPTS = 2_000;
 
-        static MySql of(Connection connection) throws SQLException {
-            Map<String, String> row = Sql.queryRows(
-                            connection, "SELECT CONNECTION_ID() AS id, " + SERVER + " AS server")
-                    .getFirst();
-            return new MySql(Long.parseLong(row.getOrDefault("id", "")), row.getOrDefault("server", ""));
+        @Override
+        public void abort(Connection own) throws IOException, SQLException {
+            MySqlSessions.closeSocket(own);
         }
 
         @Override
         public void cancel(Connection other) throws SQLException {
-            if (!Sql.queryString(other, "SELECT " + SERVER).equals(server)) {
+            if (!id.isValidOn(other)) {
                 return;
             }
             // During each call of a stored function, the session belongs to the function's definer.
             for (int attempt = 1; ; attempt++) {
                 try {
-                    Sql.execute(other, "KILL QUERY " + id);
+                    Sql.execute(other, "KILL QUERY " + id.number());
                     return;
                 } catch (SQLException refused) {
                     if (refused.getErrorCode() != NOT_OWNER || attempt == MAX_KILL_ATTEMPTS) {
@@ -80,6 +89,11 @@ sealed interface ServerSession {
         @Override
         public void cancel(Connection other) throws SQLException {
             Sql.queryString(other, "SELECT pg_cancel_backend(pid)" + fromActivity(), values.toArray());
+        }
+
+        @Override
+        public void abort(Connection own) throws SQLException {
+            own.abort(Runnable::run);
         }
 
         /** Returns whether another session waits for a lock on a table because of this backend. Needs no privilege. */

@@ -2,6 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
+import dev.freno.server.net.MySqlSessionId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -16,13 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlowStatementKiller implements AutoCloseable {
     private static final long POLL_SECONDS = 5;
-    private static final String SERVER = "SELECT @@server_uuid";
 
     private final Database database;
     private @Nullable WatchedSession session;
     private @Nullable Thread thread;
 
-    private record WatchedSession(long id, String server, long seconds) {}
+    private record WatchedSession(MySqlSessionId id, long seconds) {}
 
     SlowStatementKiller(Database database) {
         this.database = database;
@@ -30,11 +30,9 @@ final class SlowStatementKiller implements AutoCloseable {
 
     /** Applies the statement timeout to this connection, instead of the previously watched one. */
     synchronized void watchConnection(Connection connection, Duration timeout) throws SQLException {
-        session = new WatchedSession(
-                Long.parseLong(Sql.queryString(connection, "SELECT CONNECTION_ID()")),
-                Sql.queryString(connection, SERVER),
-                timeout.toSeconds());
-        if (thread == null) {
+        MySqlSessionId id = MySqlSessionId.of(connection);
+        session = id == null ? null : new WatchedSession(id, timeout.toSeconds());
+        if (session != null && thread == null) {
             thread = Thread.ofVirtual().name("freno-statement-limit").start(this::pollProcessList);
         }
     }
@@ -59,13 +57,13 @@ final class SlowStatementKiller implements AutoCloseable {
         try (Connection connection = database.connect()) {
             while (true) {
                 WatchedSession watched = watchedSession();
-                if (watched == null || !Sql.queryString(connection, SERVER).equals(watched.server)) {
+                if (watched == null || !watched.id.isValidOn(connection)) {
                     // Kill nothing if the job has no session on this server. After a failover, the same connection id
                     // could belong to another application.
                     return;
                 }
                 if (exceedsTimeout(connection, watched)) {
-                    Sql.execute(connection, "KILL QUERY " + watched.id);
+                    Sql.execute(connection, "KILL QUERY " + watched.id.number());
                 }
                 TimeUnit.SECONDS.sleep(POLL_SECONDS);
             }
@@ -75,7 +73,7 @@ final class SlowStatementKiller implements AutoCloseable {
     }
 
     private static boolean exceedsTimeout(Connection connection, WatchedSession watched) throws SQLException {
-        String slow = "SELECT id FROM information_schema.processlist WHERE id = " + watched.id
+        String slow = "SELECT id FROM information_schema.processlist WHERE id = " + watched.id.number()
                 + " AND command = 'Query' AND info NOT LIKE 'COMMIT%' AND time > " + watched.seconds;
         return !Sql.queryString(connection, slow).isEmpty();
     }

@@ -126,6 +126,9 @@ final class StatementCanceller {
                     Sql.queryString(other, "SELECT 1");
                     for (CancellableSession session : findOpenSessions(isDue)) {
                         session.cancel(other);
+                        if (!session.canBeCancelled() && session.openTransaction() != null) {
+                            abortConnections(List.of(session));
+                        }
                     }
                     other.rollback();
                     Thread.sleep(REPEAT);

@@ -85,7 +85,8 @@ final class TableLockWatcher implements AutoCloseable {
 
     private List<OpenTransaction> findLongTransactions() {
         return transactions.get().stream()
-                .filter(transaction -> transaction.isOlderThan(LONG_TRANSACTION))
+                .filter(transaction -> transaction.isOlderThan(LONG_TRANSACTION)
+                        && transaction.session().canBeCancelled())
                 .toList();
     }
 

@@ -22,11 +22,13 @@ import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
+import dev.freno.server.net.MySqlSessionId;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -321,6 +323,34 @@ class ServerRolesIT {
             sessions.onChunkFailed(SqlFailure.of(new SQLException("too slow", "70100")));
             sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
             assertThat(Sql.queryString(session, "SELECT @@max_statement_time")).isEqualTo("3.000000");
+        }
+    }
+
+    /** Regression: ProxySQL takes the number in KILL QUERY for one of its own sessions, which is another client's. */
+    @Test
+    void stoppedJobSendsNoKillThroughAProxyWithItsOwnSessionNumbers() throws IOException, SQLException {
+        String kills = "select variable_value from information_schema.global_status where variable_name = 'COM_KILL'";
+        long killsBefore = lab.primary().queryLong(kills);
+        try (RenumberingProxy proxy = new RenumberingProxy(lab.primary().port());
+                JobSessions sessions = new JobSessions(root(lab, "127.0.0.1:" + proxy.port()), PACE, warning -> {});
+                Connection session = sessions.open()) {
+            sessions.statementCanceller().startCancelling(Duration.ZERO);
+            assertThatExceptionOfType(SQLException.class).isThrownBy(() -> Sql.execute(session, "SELECT SLEEP(60)"));
+        }
+        assertThat(lab.primary().queryLong(kills)).isEqualTo(killsBefore);
+    }
+
+    /** Regression: after a restart or a failover, freno could kill the session that had got the number of its own. */
+    @Test
+    void sessionNumberIsInvalidOnAnotherServerAndAfterARestart() throws SQLException {
+        try (Connection primary = root(lab.primary()).connect();
+                Connection replica = root(lab.replica(0)).connect()) {
+            MySqlSessionId id = Objects.requireNonNull(MySqlSessionId.of(primary));
+            assertThat(id.isValidOn(primary)).isTrue();
+            assertThat(id.isValidOn(replica)).isFalse();
+            long beforeStartNanos = id.identifiedNanos() - Duration.ofDays(1).toNanos();
+            assertThat(new MySqlSessionId(id.number(), id.server(), beforeStartNanos).isValidOn(primary))
+                    .isFalse();
         }
     }
 }

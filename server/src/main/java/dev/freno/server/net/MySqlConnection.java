@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 public final class MySqlConnection extends SqlConnection {
     /**
@@ -22,6 +23,7 @@ public final class MySqlConnection extends SqlConnection {
 
     private final ServerVersion version;
     private long limitNanos = Long.MAX_VALUE;
+    private @Nullable MySqlSessionId sessionId;
 
     public MySqlConnection(Connection driver, TimeLimitedDatabaseSocket socket, InetAddress address)
             throws SQLException {
@@ -44,6 +46,17 @@ public final class MySqlConnection extends SqlConnection {
         }
     }
 
+    /** Reads the id by which a later connection can kill this session. A session whose query is rejected is never killed. */
+    void identifySession() throws SQLException {
+        try {
+            sessionId = MySqlSessionId.of(jdbcConnection());
+        } catch (SQLException rejected) {
+            if (isClosed()) {
+                throw rejected;
+            }
+        }
+    }
+
     /** Records the statement timeout that was set for this session on the server. */
     void recordStatementTimeout(Duration limit) {
         limitNanos = limit.toNanos();
@@ -60,15 +73,16 @@ public final class MySqlConnection extends SqlConnection {
     }
 
     /**
-     * Kills the session of an earlier connection if that session is still in the process list. The session must belong
-     * to the same user, because after a failover the connection id may belong to another client. Killing one's own
+     * Kills the session of an earlier connection if that session is still in the process list. Killing one's own
      * sessions needs no privilege.
      */
     @Override
     public boolean killSessionOfOldConnection(SqlConnection earlier) throws SQLException {
-        long id = earlier.jdbcConnection()
-                .unwrap(org.mariadb.jdbc.Connection.class)
-                .getThreadId();
+        MySqlSessionId session = earlier instanceof MySqlConnection other ? other.sessionId : null;
+        if (session == null || !session.isValidOn(jdbcConnection())) {
+            return true;
+        }
+        long id = session.number();
         String findSession =
                 "select id from information_schema.processlist where user() like concat(user, '@%') and id = " + id;
         for (int i = 0; i < ATTEMPTS; i++) {

@@ -94,6 +94,7 @@ public final class MySqlConnector {
             MySqlConnection connection = new MySqlConnection(jdbcConnection, socket, socket.getInetAddress());
             if (!withoutStatements) {
                 setStatementTimeout(connection);
+                connection.identifySession();
             }
             return connection;
         } catch (SQLException broken) {

@@ -68,7 +68,7 @@ public final class MySqlSessions {
     }
 
     /** @param unusedSocket the connected socket, until the driver has taken it */
-    private record SessionState(SessionRequest request, AtomicReference<@Nullable Socket> unusedSocket) {
+    private record SessionState(SessionRequest request, Socket socket, AtomicReference<@Nullable Socket> unusedSocket) {
         static SessionState of(Configuration options) {
             return (SessionState)
                     Objects.requireNonNull(options.nonMappedOptions().get(STATE_OPTION));
@@ -124,6 +124,15 @@ public final class MySqlSessions {
         }
     }
 
+    /** Ends a session from any thread. The driver's {@code abort} would send {@code KILL} to whatever has the address now. */
+    public static void closeSocket(Connection connection) throws IOException, SQLException {
+        Configuration options = connection
+                .unwrap(org.mariadb.jdbc.Connection.class)
+                .getContext()
+                .getConf();
+        SessionState.of(options).socket().close();
+    }
+
     /** Loads and initializes the classes that take the driver longest in its first login. Connects to no server. */
     public static void loadDriverClasses() {
         try {
@@ -175,7 +184,7 @@ public final class MySqlSessions {
         if (!request.database().isEmpty()) {
             options.setProperty("database", request.database());
         }
-        options.put(STATE_OPTION, new SessionState(request, new AtomicReference<>(socket)));
+        options.put(STATE_OPTION, new SessionState(request, socket, new AtomicReference<>(socket)));
         String address = "address=(host=" + request.server().host() + ")(port="
                 + request.server().port() + ")";
         return Configuration.parse("jdbc:mariadb://" + address + "/", options);

@@ -156,6 +156,12 @@ public final class ScriptedMySqlServer implements AutoCloseable {
             byte[] command = readPacket(in);
             while (command.length > 0 && command[0] == COM_QUERY) {
                 String sql = new String(command, 1, command.length - 1, StandardCharsets.UTF_8);
+                if (sql.startsWith("SELECT CONNECTION_ID(), ")) {
+                    // freno identifies each session as a part of its login.
+                    answer(out, 1, NO_ROWS);
+                    command = readPacket(in);
+                    continue;
+                }
                 // freno's search for its abandoned queries finds none on this fake server.
                 Answer answer =
                         sql.startsWith("select id from information_schema.processlist") ? NO_ROWS : script.apply(sql);

@@ -133,4 +133,13 @@ class ChangeRunPostgresIT extends JobsCommandContract {
             assertThat(job.out()).doesNotContain("has failed");
         }
     }
+
+    /** Regression: freno jobs stop ended the application's sessions, to which PgBouncer had passed on the job's name. */
+    @Test
+    void sessionThatOnlyHasTheNameOfAJobIsNotEnded() throws SQLException {
+        execute("begin");
+        execute("set local application_name = 'freno change abcdef'");
+        assertThat(runJobsCommand("job", 1, "stop", "abcdef")).contains("freno does not end it");
+        assertThat(queryLong("select 1")).isOne();
+    }
 }

@@ -32,7 +32,7 @@ abstract class JobsCommandContract extends ChangeRunContract {
     }
 
     /** Runs {@code freno jobs} in this process, and returns its output. */
-    private String runJobsCommand(String account, int expectedStatus, String... arguments) {
+    final String runJobsCommand(String account, int expectedStatus, String... arguments) {
         String[] line = Stream.concat(Stream.of("jobs", "--database", urlOf(account)), Stream.of(arguments))
                 .toArray(String[]::new);
         StringWriter output = new StringWriter();

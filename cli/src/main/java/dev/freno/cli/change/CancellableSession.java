@@ -125,10 +125,23 @@ final class CancellableSession implements InvocationHandler {
                                 + PostgresSessions.directConnectionCondition(connection) + ")::int AS direct")
                 .getFirst();
         if ("1".equals(identity.get("direct"))) {
+            markOwnBackend(connection);
             return new CancellableSession(connection, ServerSession.PostgreSql.byPid(identity, "backend_start"), "");
         }
         String marker = newMarker();
         return new CancellableSession(connection, ServerSession.PostgreSql.byComment(marker), marker);
+    }
+
+    private static void markOwnBackend(Connection connection) throws SQLException {
+        try {
+            int key = JobIdentity.OWN_BACKEND_LOCK;
+            Sql.queryString(connection, "SELECT pg_try_advisory_lock_shared(" + key + ", " + key + ")");
+        } catch (SQLException denied) {
+            // Without the lock, the job runs all the same, but "freno jobs stop" does not end its session.
+            if (connection.isClosed()) {
+                throw denied;
+            }
+        }
     }
 
     /** Returns the cancellable session of a connection that {@link #proxyConnection} created; null for any other connection. */

@@ -6,6 +6,7 @@ import dev.freno.change.sql.PostgreSqlDialect;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.change.JobIdentity;
+import dev.freno.server.net.MySqlSessionId;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,21 +23,26 @@ import java.util.regex.Pattern;
  * @param number the pid on PostgreSQL, or the connection id on MySQL
  * @param jobId empty for a release before 1.5
  * @param query the session's running or last statement, without freno's comments; empty if it is hidden
+ * @param isOwnedByJob whether the session is proved to serve only the job. A pooler's session also serves the application
  */
-record JobSession(long number, String jobId, String account, String host, String query) {
-    private static final String ID = "([0-9a-f]{" + JobIdentity.ID_DIGITS + "})";
+record JobSession(long number, String jobId, String account, String host, String query, boolean isOwnedByJob) {
+    private static final String ID = "(?<id>[0-9a-f]{" + JobIdentity.ID_DIGITS + "})";
     private static final Pattern NAME = Pattern.compile(JobIdentity.SESSION_NAME + "(?: " + ID + ")?");
 
     /** Behind a pooler, another comment of freno comes first. */
-    private static final Pattern COMMENTS =
-            Pattern.compile("(?:/\\* freno \\w+ \\*/ )?(?:/\\* " + JobIdentity.SESSION_NAME + " " + ID + " \\*/ )?");
+    private static final Pattern COMMENTS = Pattern.compile(
+            "(?<pooled>/\\* freno \\w+ \\*/ )?(?:/\\* " + JobIdentity.SESSION_NAME + " " + ID + " \\*/ )?");
+
+    private static final String HOLDS_LOCK =
+            "pid IN (SELECT pid FROM pg_catalog.pg_locks WHERE locktype = 'advisory' AND classid = objid"
+                    + " AND objid = " + JobIdentity.OWN_BACKEND_LOCK + ")";
 
     /**
      * A job with an id uses its session several times a second. One that has been idle for longer belongs to a pooler, which
      * keeps the name of the last client.
      */
-    private static final String POSTGRES_SESSIONS = """
-            SELECT pid AS number, application_name AS name, usename AS account, host(client_addr) AS host,
+    private static final String POSTGRES_SESSIONS = "SELECT (" + HOLDS_LOCK + ")::int AS direct, " + """
+            pid AS number, application_name AS name, usename AS account, host(client_addr) AS host,
               CASE WHEN state IS NOT NULL THEN query END AS query
             FROM pg_stat_activity
             WHERE datname = current_database() AND pid <> pg_backend_pid()
@@ -45,10 +51,10 @@ record JobSession(long number, String jobId, String account, String host, String
                   AND (state IS DISTINCT FROM 'idle' OR state_change > clock_timestamp() - interval '2 s'))
             ORDER BY state_change""";
 
-    /** A pooler may have given the backend to another client since it was listed, even to this command. */
+    /** The backend may have ended since it was listed, and another one may have its pid. */
     private static final String POSTGRES_TERMINATE = """
             SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-            WHERE pid = ? AND pid <> pg_backend_pid() AND (application_name = ? OR strpos(query, ?) > 0)""";
+            WHERE pid = ? AND pid <> pg_backend_pid() AND (application_name = ? OR strpos(query, ?) > 0)""" + " AND " + HOLDS_LOCK;
 
     private static final String MYSQL_SESSIONS = """
             SELECT id AS number, user AS account, SUBSTRING_INDEX(host, ':', 1) AS host, LEFT(info, 1000) AS query
@@ -108,16 +114,17 @@ record JobSession(long number, String jobId, String account, String host, String
             Matcher name = NAME.matcher(row.getOrDefault("name", names.getOrDefault(number, "")));
             Matcher comments = COMMENTS.matcher(query);
             boolean isNamed = name.matches();
-            String id = comments.lookingAt() && comments.group(1) != null
-                    ? comments.group(1)
-                    : isNamed ? name.group(1) : null;
+            String id = comments.lookingAt() && comments.group("id") != null
+                    ? comments.group("id")
+                    : isNamed ? name.group("id") : null;
             if (id != null || isNamed) {
                 JobSession session = new JobSession(
                         Long.parseLong(number),
                         id == null ? "" : id,
                         row.getOrDefault("account", ""),
                         row.getOrDefault("host", ""),
-                        query.substring(comments.end()));
+                        query.substring(comments.end()),
+                        comments.group("pooled") == null && !"0".equals(row.get("direct")));
                 sessions.merge(session.number(), session, JobSession::moreTelling);
             }
         }
@@ -139,6 +146,10 @@ record JobSession(long number, String jobId, String account, String host, String
                 String name = JobIdentity.SESSION_NAME + " " + jobId;
                 Sql.queryRows(connection, POSTGRES_TERMINATE, number, name, "/* " + name + " */ ");
             } else {
+                if (MySqlSessionId.of(connection) == null) {
+                    throw new SQLException(
+                            "a proxy could take that number for another session. Connect to the server directly");
+                }
                 Sql.execute(connection, "KILL CONNECTION " + number);
             }
         } catch (SQLException failed) {

@@ -25,7 +25,7 @@ final class JobStopper {
 
     private static final Duration STARTING_TIME = Duration.ofSeconds(5);
 
-    /** Behind a pooler, a job does not notice the end of a session that it is not using at that moment. */
+    /** A job continues after the end of some sessions, such as the one that counts its rows. */
     private static final int MAX_TERMINATIONS = 5;
 
     private static final String NEEDED_RIGHTS =
@@ -84,7 +84,19 @@ final class JobStopper {
         if (!tablesOfJob.isEmpty() && awaitEndOfSessions()) {
             return "The job " + id + " has stopped.\n" + refusal;
         }
-        terminate(findSessions());
+        if (sessions.stream().noneMatch(JobSession::isOwnedByJob)) {
+            String spared =
+                    " has the job's name, but freno does not end it, because it may belong to a pooler and serve the"
+                            + " application. If the job is still running, stop its process, which logs in as "
+                            + sessions.getFirst().account();
+            long number = sessions.getFirst().number();
+            if (tablesOfJob.isEmpty()) {
+                throw new IOException("session " + number + spared);
+            }
+            return "The job " + id + " does not report that it is running.\n" + refusal + "\nSession " + number + spared
+                    + ".";
+        }
+        terminateOwnSessions();
         return "The sessions of the job " + id + " were ended, and the job has stopped.\n"
                 + (tablesOfJob.isEmpty()
                         ? "This account sees no row of the job in freno_jobs, so nothing keeps it from being started again."
@@ -141,8 +153,8 @@ final class JobStopper {
         return false;
     }
 
-    private void terminate(List<JobSession> found) throws SQLException, IOException, InterruptedException {
-        List<JobSession> sessions = found;
+    private void terminateOwnSessions() throws SQLException, IOException, InterruptedException {
+        List<JobSession> sessions = findOwnSessions();
         for (int round = 0; !sessions.isEmpty(); round++) {
             if (round == MAX_TERMINATIONS) {
                 throw new IOException("the job " + id + " connects again after its sessions are ended. Stop its"
@@ -162,7 +174,7 @@ final class JobStopper {
                 }
             }
             Thread.sleep(EXIT_TIME);
-            sessions = findSessions();
+            sessions = findOwnSessions();
         }
     }
 
@@ -184,6 +196,10 @@ final class JobStopper {
         return wasStopped
                 ? "The job " + id + " may start again. Its own command resumes it."
                 : "Nothing keeps the job " + id + " from starting.";
+    }
+
+    private List<JobSession> findOwnSessions() throws SQLException, InterruptedException {
+        return findSessions().stream().filter(JobSession::isOwnedByJob).toList();
     }
 
     private List<JobSession> findSessions() throws SQLException, InterruptedException {

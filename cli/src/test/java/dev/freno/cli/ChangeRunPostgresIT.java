@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ChangeRunPostgresIT extends JobsCommandContract {
     ChangeRunPostgresIT() {
@@ -141,5 +143,29 @@ class ChangeRunPostgresIT extends JobsCommandContract {
         execute("set local application_name = 'freno change abcdef'");
         assertThat(runJobsCommand("job", 1, "stop", "abcdef")).contains("freno does not end it");
         assertThat(queryLong("select 1")).isOne();
+    }
+
+    /** Regression: after kill -9 during the last VACUUM, the same command changed every row a second time. */
+    @ParameterizedTest
+    @CsvSource({"KILL, --vacuum, 1", "KILL, VACUUM all_events, 1", "TERM, --vacuum, 2"})
+    void commandStartsANewJobOnlyIfItsResultWasPrinted(String signal, String vacuum, int jobs, @TempDir Path directory)
+            throws SQLException {
+        createEventsOfAnOrdinaryAccount(60_000);
+        execute("alter role keeper set vacuum_cost_delay = 100");
+        execute("alter role keeper set vacuum_cost_limit = 1");
+        String[] command = {"--quiet", "--json", "UPDATE all_events SET n = n + 1 WHERE id < 10", vacuum};
+        String vacuums = " from pg_stat_activity where usename = 'keeper' and query like 'VACUUM%'";
+        try (FrenoProcess job = startChangeCommandAs("keeper", directory, command)) {
+            Eventually.eventually("VACUUM runs", NodeFixture.SOON, () -> queryLong("select count(*)" + vacuums) > 0);
+            job.sendSignal(signal);
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(signal.equals("KILL") ? 137 : 0);
+            assertThat(job.out().lines()).hasSize(jobs - 1);
+        }
+        execute("select pg_terminate_backend(pid)" + vacuums);
+        execute("alter role keeper reset all");
+        try (FrenoProcess job = startChangeCommandAs("keeper", directory, command)) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+        }
+        assertThat(queryLong("select max(n) from all_events")).isEqualTo(jobs);
     }
 }

@@ -26,6 +26,7 @@ final class BackgroundChangeRun implements AutoCloseable {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final ChangeRun run;
     private final CompletableFuture<String> result;
+    private volatile boolean hasPrintedResult;
 
     /** @param maxRate the value of {@code --max-rate}; null for none */
     BackgroundChangeRun(String url, List<String> statements, @Nullable Long maxRate) {
@@ -40,6 +41,7 @@ final class BackgroundChangeRun implements AutoCloseable {
                 new Terminal(new PrintStream(output, true, StandardCharsets.UTF_8), false, false, Optional::empty);
         run = new ChangeRun(
                 settings, DatabaseUrl.parse(url), Duration.ZERO, false, ChangeRun.OutputSettings.toTerminal(terminal));
+        run.printJsonWith(_ -> hasPrintedResult = true);
         result = CompletableFuture.supplyAsync(
                 this::runToEnd, Thread.ofPlatform().daemon()::start);
     }
@@ -61,6 +63,15 @@ final class BackgroundChangeRun implements AutoCloseable {
     /** Returns the id that the job has printed; empty until then. */
     String jobId() {
         return findFirstGroup("id is (\\w+)\\.", output());
+    }
+
+    /** Returns whether the run has printed the line of {@code --json} for a finished job. */
+    boolean hasPrintedResult() {
+        return hasPrintedResult;
+    }
+
+    void requestStop() {
+        run.stop();
     }
 
     boolean hasEnded() {

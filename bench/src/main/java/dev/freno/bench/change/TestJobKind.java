@@ -24,7 +24,9 @@ public enum TestJobKind {
     /** See {@link UnknownTriggerCase}. */
     UNKNOWN_TRIGGER(0.4),
     /** See {@link OutsideStopCase}. */
-    OUTSIDE_STOP(0.9);
+    OUTSIDE_STOP(0.9),
+    /** See {@link KilledRunCase}. */
+    KILLED_RUN(1);
 
     /** This many consecutive seeds share a schema, because creating the tables costs more than running a job. */
     private static final int SEEDS_PER_SCHEMA = 3;
@@ -57,6 +59,7 @@ public enum TestJobKind {
             case UNKNOWN_TRIGGER -> UnknownTriggerCase.prepare(database, schemaDice, dice);
             case SCHEMA_CHANGE -> SchemaChangeCase.prepare(database, dice);
             case OUTSIDE_STOP -> new OutsideStopCase(database, dice);
+            case KILLED_RUN -> new KilledRunCase(database, seed, dice);
             case FAILOVER -> FailoverCase.prepare(database, dice);
             case IMPLICIT_WRITE ->
                 ScenarioRun.withStops(database, ImplicitWriteGenerator.generate(isPostgres, schemaDice, dice), dice);

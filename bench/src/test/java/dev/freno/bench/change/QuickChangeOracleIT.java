@@ -27,6 +27,19 @@ class QuickChangeOracleIT {
         }
     }
 
+    /** Regression: a run that was killed during its last statements changed every row again when it was repeated. */
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "POSTGRESQL"})
+    @Tag("slow")
+    void runThatIsKilledInAnyPhaseChangesEachRowOnce(DatabaseProduct product) throws SQLException {
+        try (BulkJobFuzzer oracle = new BulkJobFuzzer(product, Path.of("/"), _ -> {})) {
+            int phases = KilledRunCase.Phase.values().length;
+            JobTally tally = oracle.runGeneratedJobs(TestJobKind.KILLED_RUN, LongStream.range(0, phases));
+            assertThat(tally.violationLogs()).isEmpty();
+            assertThat(tally.finishedJobCount()).isEqualTo(phases);
+        }
+    }
+
     /** With this seed, an update from a key list meets an open transaction that has inserted a child row. */
     @Test
     @Tag("slow")
@@ -41,8 +54,8 @@ class QuickChangeOracleIT {
     static void runEachKind(BulkJobFuzzer oracle) throws SQLException {
         List<JobTally> tallies = new ArrayList<>();
         for (TestJobKind kind : TestJobKind.values()) {
-            // A job that is stopped from outside runs in real time, for some seconds.
-            int jobs = kind == TestJobKind.OUTSIDE_STOP ? 1 : JOBS_PER_KIND;
+            // A job that is stopped from outside or killed runs in real time, for some seconds.
+            int jobs = kind == TestJobKind.OUTSIDE_STOP || kind == TestJobKind.KILLED_RUN ? 1 : JOBS_PER_KIND;
             tallies.add(oracle.runGeneratedJobs(kind, LongStream.rangeClosed(1, jobs)));
         }
         assertThat(tallies).flatMap(JobTally::violationLogs).isEmpty();

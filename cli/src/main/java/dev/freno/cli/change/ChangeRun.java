@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,9 @@ public final class ChangeRun {
 
     private @Nullable String error;
 
+    /** Prints the line of {@code --json}; null without that flag, and once the line is printed. */
+    private @Nullable Consumer<String> jsonPrinter;
+
     /** The rows that a dry run has changed and rolled back; null in a real run. */
     private @Nullable RowTotals dryRunRows;
 
@@ -97,6 +101,19 @@ public final class ChangeRun {
     /** Sets the deadline of {@code --until}. Call it before {@link #run}. */
     public void stopAt(Deadline end) {
         deadline = end;
+    }
+
+    /** Sets what prints and flushes the line of {@code --json}. Call it before {@link #run}. */
+    public void printJsonWith(Consumer<String> printer) {
+        jsonPrinter = printer;
+    }
+
+    /** Prints the line of {@code --json}, unless a finished run has printed it already. */
+    public void printJsonOnce() {
+        if (jsonPrinter != null) {
+            jsonPrinter.accept(resultAsJson());
+            jsonPrinter = null;
+        }
     }
 
     /** Asks the run to stop because of Ctrl-C, SIGTERM or SIGHUP, and returns without waiting. Thread-safe. */
@@ -281,7 +298,7 @@ public final class ChangeRun {
 
     /**
      * Runs the jobs one after the other, and stops at the first job that does not finish. The checkpoints are marked as
-     * reported only after the final summary, so that a run that is stopped or killed before then does not repeat the
+     * reported only after the last output, so that a run that is stopped or killed before then does not repeat the
      * finished jobs when it is started again.
      */
     private void runJobs(RunContext run, StatusPoller status) throws SQLException, IOException {
@@ -323,23 +340,26 @@ public final class ChangeRun {
             leftovers.printVacuumCommand();
             view.printFinishedSummary();
             isFinished = true;
-            status.onRunFinished();
+            status.reportFinishedRun();
+            runFinalStatements(list, run, leftovers);
+            printJsonOnce();
             runner.markResultShownToUser();
         }
-        runFinalStatements(list, run, leftovers);
     }
 
     /**
-     * Runs {@code --vacuum} and the side statements after the last job. The jobs are marked as reported before, so that the next night's run
-     * starts new jobs even if {@code --until} cancels a long {@code VACUUM}.
+     * Runs {@code --vacuum} and the side statements after the last job. Returns normally after a stop, so that the
+     * next night's run starts new jobs even if {@code --until} cancels a long {@code VACUUM}.
      */
     private void runFinalStatements(JobList list, RunContext run, JobLeftovers leftovers) throws SQLException {
         try {
-            run.sessions().statementCanceller().allowCancelling();
+            run.sessions().statementCanceller().allowCancellingOfOpenTransactions();
             leftovers.vacuumAtEnd();
             list.runSideStatements(false);
         } catch (InterruptedException stopped) {
             view.printLine("Stopped after the last job. The statements that follow it have not all run.");
+        } finally {
+            run.sessions().statementCanceller().stopCancelling();
         }
     }
 

@@ -35,6 +35,7 @@ final class StatementCanceller {
     private final Consumer<String> warnings;
     private final List<CancellableSession> sessions = new CopyOnWriteArrayList<>();
     private volatile boolean isJobOver;
+    private volatile boolean sparesIdleSessions;
 
     StatementCanceller(Database database, Consumer<String> warnings) {
         this.database = database;
@@ -68,6 +69,7 @@ final class StatementCanceller {
         Predicate<CancellableSession> isDue = session -> {
             TransactionPurpose purpose = session.transactionPurpose();
             return !isJobOver
+                    && !(sparesIdleSessions && session.openTransaction() == null)
                     && (purpose == TransactionPurpose.SEARCH
                             || purpose == TransactionPurpose.COUNT
                             || System.nanoTime() > graceEndNanos);
@@ -89,8 +91,12 @@ final class StatementCanceller {
         isJobOver = true;
     }
 
-    /** Undoes {@link #stopCancelling}, for statements that run after the checkpoints are updated. */
-    void allowCancelling() {
+    /**
+     * Undoes {@link #stopCancelling}, for the statements after the last job. That job's idle session is spared, because it
+     * must still commit.
+     */
+    void allowCancellingOfOpenTransactions() {
+        sparesIdleSessions = true;
         isJobOver = false;
     }
 

@@ -99,8 +99,10 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         exchange.onChunkCommitted();
     }
 
-    void onRunFinished() {
+    /** Removes the run from the list of jobs, and ends the polling. */
+    void reportFinishedRun() {
         isFinished = true;
+        close();
     }
 
     private boolean isDue() {

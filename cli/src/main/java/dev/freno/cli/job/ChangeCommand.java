@@ -247,6 +247,9 @@ public final class ChangeCommand extends FrenoCommand {
                 deadline.warnAboutLateStart(runTime).ifPresent(this::printToStderr);
                 run.stopAt(deadline);
             }
+            if (json) {
+                run.printJsonWith(line -> unfilteredStdout().append(line).flush());
+            }
             try {
                 // Log in before installing the signal handlers, so that Ctrl-C at the password prompt ends the process
                 // as usual.
@@ -254,9 +257,7 @@ public final class ChangeCommand extends FrenoCommand {
                 AtomicBoolean isInterrupted = stopOnSignals(run);
                 return !run.run() && isInterrupted.get() ? INTERRUPTED : EXIT_OK;
             } finally {
-                if (json) {
-                    unfilteredStdout().print(run.resultAsJson());
-                }
+                run.printJsonOnce();
             }
         }
     }

@@ -1,0 +1,166 @@
+package dev.freno.bench.change;
+
+import dev.freno.bench.change.ScenarioDatabase.PlainResult;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * A script that the real command runs until it is killed in one of its phases. Like a supervisor, the case repeats the command
+ * unless the result was printed before the kill. Each statement must then have taken effect exactly once.
+ */
+final class KilledRunCase implements TestCaseRun {
+    /** The phases of a run, each with a pattern for a message that the command sends at its start. */
+    enum Phase {
+        LOGIN("shop"),
+        PLANNING("accounts"),
+        CHECKPOINT("insert \\w* ?into \\S*freno_jobs"),
+        CHUNK("update \\S*freno_jobs"),
+        BETWEEN_JOBS("as between_jobs"),
+        SECOND_JOB("set points"),
+        END_OF_JOBS("delete from \\S*freno_jobs\\S* where name = .*freno job "),
+        MAINTENANCE("vacuum \\(|analyze table"),
+        LAST_QUERY("as after_jobs");
+
+        private final Pattern start;
+
+        Phase(String start) {
+            this.start = Pattern.compile(start, Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+        }
+    }
+
+    private static final List<String> SCHEMA =
+            List.of("create table accounts (id int primary key, fees int, points int)");
+    private static final String FIRST_JOB = "update accounts set fees = fees + 1 where true";
+
+    /** This job needs a key list. */
+    private static final String SECOND_JOB = "update accounts set points = points + 1"
+            + " where points <= (select mean from (select avg(points) as mean from accounts) usual)";
+
+    private static final int ROWS = 300;
+
+    private final ScenarioDatabase database;
+    private final Scenario scenario;
+    private final String script;
+    private final Phase phaseOfKill;
+    private final List<String> eventLog = new ArrayList<>();
+    private int begunPhases;
+    private int messagesUntilKill;
+    private volatile boolean isKilled;
+    private volatile boolean wasResultPrinted;
+
+    /** Consecutive seeds kill in consecutive phases. */
+    KilledRunCase(ScenarioDatabase database, long seed, SeededRandom dice) throws SQLException {
+        this.database = database;
+        this.phaseOfKill = Phase.values()[Math.floorMod(seed, Phase.values().length)];
+        this.messagesUntilKill = dice.nextIntBetween(0, phaseOfKill == Phase.SECOND_JOB ? 100 : 8);
+        String rows = Scenario.insertRows("accounts", ROWS, id -> id + ", 0, " + dice.nextIntBetween(1, 9));
+        this.scenario = Scenario.ofSql(SCHEMA, List.of(rows), FIRST_JOB + "; " + SECOND_JOB, 0);
+        this.script = String.join(
+                "; ",
+                FIRST_JOB,
+                "select 1 as between_jobs",
+                SECOND_JOB,
+                database.isPostgres() ? "vacuum (analyze) accounts" : "analyze table accounts",
+                "select 1 as after_jobs");
+        database.prepare(scenario);
+    }
+
+    @Override
+    public JobOutcome runCase() throws SQLException {
+        database.server().jobDatabase().deleteCheckpoints();
+        if (!(database.runAndRollBack(scenario.plain()) instanceof PlainResult.Accepted(TableContents expected))) {
+            throw new SQLException("the server rejects " + scenario.plain());
+        }
+        runUntilKilled();
+        if (isKilled && !wasResultPrinted) {
+            try (BackgroundChangeRun retry = startRun(database.server().address())) {
+                if (!retry.awaitStopCause().isEmpty()) {
+                    throw BulkJobGuarantee.TRUE_REPORT.newViolation("does not resume", retry.awaitResult());
+                }
+                retry.output().lines().forEach(eventLog::add);
+            }
+        }
+        TableContents found = database.readTables();
+        if (!found.hasSameRowsAs(expected)) {
+            throw BulkJobGuarantee.SAME_RESULT.newViolation(
+                    "the tables differ from the plain statement's", found.describeDifferencesFrom(expected));
+        }
+        return JobOutcome.DONE;
+    }
+
+    private BackgroundChangeRun startRun(String address) {
+        String scheme = database.isPostgres() ? "postgresql://" : "mysql://";
+        String withoutTls = database.isPostgres() ? "sslmode=disable" : "ssl-mode=DISABLED";
+        return new BackgroundChangeRun(
+                scheme + TestAccount.OWNER.userName() + "@" + address + "/shop?" + withoutTls, List.of(script), null);
+    }
+
+    private void runUntilKilled() {
+        try (CuttingRelay relay = new CuttingRelay();
+                BackgroundChangeRun run = startRun("127.0.0.1:" + relay.port())) {
+            relay.start(URI.create("//" + database.server().address()).getPort(), message -> killIfDue(run, message));
+            String result = run.awaitResult();
+            if (!hasPhaseOfKillBegun()) {
+                throw BulkJobGuarantee.TRUE_REPORT.newViolation("never reached the phase " + phaseOfKill, result);
+            }
+        } catch (IOException noPort) {
+            throw new UncheckedIOException(noPort);
+        }
+    }
+
+    private synchronized boolean hasPhaseOfKillBegun() {
+        return List.of(Phase.values()).subList(0, begunPhases).contains(phaseOfKill);
+    }
+
+    /** Returns whether the run is killed. Its threads are then only stopped, but none of them reaches the server again. */
+    private synchronized boolean killIfDue(BackgroundChangeRun run, String message) {
+        if (!hasPhaseOfKillBegun()
+                && Phase.values()[begunPhases].start.matcher(message).find()) {
+            begunPhases++;
+        }
+        if (hasPhaseOfKillBegun() && messagesUntilKill-- == 0) {
+            wasResultPrinted = run.hasPrintedResult();
+            eventLog.add(
+                    "killed after the start of " + phaseOfKill + (wasResultPrinted ? ", and after the result" : ""));
+            isKilled = true;
+            run.requestStop();
+        }
+        return isKilled;
+    }
+
+    @Override
+    public String describeJob() {
+        return "freno change " + script;
+    }
+
+    @Override
+    public List<String> eventLog() {
+        return eventLog;
+    }
+
+    @Override
+    public boolean hasChangedRows() {
+        return true;
+    }
+
+    @Override
+    public String refusalMessage() {
+        return "";
+    }
+
+    @Override
+    public Set<JobDisturbance> injectedDisturbances() {
+        return isKilled ? Set.of(JobDisturbance.KILL) : Set.of();
+    }
+
+    @Override
+    public void close() {
+        // Each run has been closed by the method that started it.
+    }
+}

@@ -168,4 +168,19 @@ class ChangeRunPostgresIT extends JobsCommandContract {
         }
         assertThat(queryLong("select max(n) from all_events")).isEqualTo(jobs);
     }
+
+    /** Regression: read-only roles could read a script's encryption key in freno_jobs. */
+    @ParameterizedTest
+    @CsvSource({"SET, true", "SET LOCAL, {chunk}"})
+    void statusHasOnlyTheStatementsThatChangeRows(String set, String condition, @TempDir Path directory) {
+        String script =
+                set + " app.key = 'secret'; UPDATE orders SET total = total + 1 /* secret */ WHERE " + condition;
+        try (FrenoProcess _ = startChangeCommand(directory, "--app=held", script)) {
+            assertThat(awaitListing("waits for")).contains("UPDATE orders SET total = total + 1");
+            assertThat(
+                            queryLong(
+                                    "select count(*) from freno_jobs j where name like 'freno job %' and j::text like '%secret%'"))
+                    .isZero();
+        }
+    }
 }

@@ -42,7 +42,7 @@ abstract class JobsCommandContract extends ChangeRunContract {
         return output.toString();
     }
 
-    private String awaitListing(String text) {
+    final String awaitListing(String text) {
         Eventually.eventually(
                 "freno jobs lists " + text,
                 NodeFixture.SOON,

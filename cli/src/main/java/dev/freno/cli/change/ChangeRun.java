@@ -314,6 +314,7 @@ public final class ChangeRun {
             }
             throw failed;
         }
+        status.onScriptChecked(list);
         JobLeftovers leftovers = new JobLeftovers(list, run);
         StepReporter reporter = new StepReporter(list, run, leftovers, status);
         try (ChangeRunner runner = new ChangeRunner(list.asRunnerJobs(schema, this::newJob), reporter);

@@ -12,9 +12,8 @@ import java.nio.file.Path;
  *
  * @param id derived from the statements and {@code --name}, so a supervisor's retry has the same id. It must not change
  *     between releases, or an upgrade would end a stop request
- * @param statement the statements as the user wrote them
  */
-public record JobIdentity(String id, String statement) {
+public record JobIdentity(String id) {
     /** The start of the name of a job's sessions. Releases before 1.5 add no id to it. */
     public static final String SESSION_NAME = "freno change";
 
@@ -29,7 +28,7 @@ public record JobIdentity(String id, String statement) {
     static JobIdentity of(ChangeSettings change) {
         String statement = describe(change.task());
         return new JobIdentity(
-                ChangeSettings.shortHash(change.name() + "\n" + statement).substring(0, ID_DIGITS), statement);
+                ChangeSettings.shortHash(change.name() + "\n" + statement).substring(0, ID_DIGITS));
     }
 
     private static String describe(ChangeTask task) {

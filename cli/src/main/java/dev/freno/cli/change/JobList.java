@@ -5,6 +5,7 @@ import dev.freno.change.ChangeRunner;
 import dev.freno.change.GuardedPlan;
 import dev.freno.change.RetryPolicy;
 import dev.freno.change.plan.FiredTriggers;
+import dev.freno.change.plan.ParsedJob;
 import dev.freno.change.script.Script;
 import dev.freno.change.script.ScriptRun;
 import dev.freno.change.script.SideStatement;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,6 +184,16 @@ final class JobList {
                 run.pauseBeforeRetry(retries, failure, "trying again: " + failure.message());
             }
         }
+    }
+
+    /** Returns the statements that change rows. Settings, queries and comments are left out, as they can hold secrets. */
+    String describeChanges() {
+        return script.jobs().stream().map(job -> describeChanges(job.task())).collect(Collectors.joining(";\n"));
+    }
+
+    private static String describeChanges(ParsedJob job) {
+        boolean hasSettings = job.changes().size() < job.statements().size();
+        return (hasSettings ? ParsedJob.UserText.ofPlainStatements(job.changes()) : job.userText()).sql();
     }
 
     /** Whether the script itself ends with {@code VACUUM} or {@code ANALYZE}. */

@@ -43,6 +43,7 @@ final class StatusExchange {
     private final AtomicInteger plannedJobs = new AtomicInteger();
     private final AtomicInteger lockTimeoutsInARow = new AtomicInteger();
     private int plannedJobsAtTableSearch = -1;
+    private volatile String statements = "";
     private volatile String checkpoint = "";
     private volatile String placeInScript = "";
     private boolean mayWrite = true;
@@ -58,6 +59,11 @@ final class StatusExchange {
         this.account = account;
         this.run = run;
         this.isHeldForSwitchover = isHeldForSwitchover;
+    }
+
+    /** Sets the statements that the status shows to each account that may read {@code freno_jobs}. */
+    void onScriptChecked(String changes) {
+        statements = changes;
     }
 
     /**
@@ -222,7 +228,7 @@ final class StatusExchange {
             return;
         }
         written = JobRegistry.inTransaction(connection, open -> {
-            table.writeStatus(open, job.id(), status, job.statement());
+            table.writeStatus(open, job.id(), status, statements);
             return status;
         });
         writtenNanos = System.nanoTime();

@@ -84,6 +84,10 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         Thread.ofPlatform().daemon().name("freno-status").start(this::pollInBackground);
     }
 
+    void onScriptChecked(JobList jobs) {
+        exchange.onScriptChecked(jobs.describeChanges());
+    }
+
     /** Makes the job's connection available, and has the next exchange take place before the job's first chunk. */
     void onJobReady(ChangeJob job, String placeInScript) {
         exchange.onJobReady(job.checkpointName(), placeInScript);

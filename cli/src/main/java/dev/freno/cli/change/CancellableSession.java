@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,7 @@ final class CancellableSession implements InvocationHandler {
     private boolean isEndingTransaction;
     private boolean isCancelled;
     private volatile boolean isGivingWay;
+    private volatile boolean mayRepeat;
     private volatile boolean isClosed;
     private volatile Consumer<SQLException> failureListener = _ -> {};
 
@@ -194,7 +196,7 @@ final class CancellableSession implements InvocationHandler {
         database = Objects.requireNonNullElse(connection.getCatalog(), "");
     }
 
-    synchronized void onStatementBegun(String sql) throws GaveWayException {
+    synchronized void onStatementBegun(String sql) throws SQLException {
         throwIfGivingWay(null);
         beganNanos = statements.isEmpty() ? System.nanoTime() : beganNanos;
         statements.add(sql);
@@ -219,9 +221,9 @@ final class CancellableSession implements InvocationHandler {
         }
     }
 
-    void throwIfGivingWay(@Nullable SQLException cause) throws GaveWayException {
+    void throwIfGivingWay(@Nullable SQLException cause) throws SQLException {
         if (isGivingWay) {
-            throw new GaveWayException(cause);
+            throw mayRepeat ? new GaveWayException(cause) : GaveWayException.tooOften();
         }
     }
 
@@ -234,10 +236,16 @@ final class CancellableSession implements InvocationHandler {
     /**
      * Cancels the running statement through the connection {@code other}, and makes the transaction's further
      * statements fail, so that the job rolls back. Does nothing if that transaction has ended meanwhile.
+     *
+     * @param allowsRepetition is asked once for each transaction that gives way
      */
-    synchronized void giveWay(OpenTransaction transaction, Connection other) throws SQLException {
+    synchronized void giveWay(OpenTransaction transaction, Connection other, BooleanSupplier allowsRepetition)
+            throws SQLException {
         if (!statements.isEmpty() && beganNanos == transaction.beganNanos() && !isEndingTransaction) {
-            isGivingWay = true;
+            if (!isGivingWay) {
+                mayRepeat = allowsRepetition.getAsBoolean();
+                isGivingWay = true;
+            }
             backend.cancel(other);
         }
     }

@@ -259,6 +259,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     }
 
     void onChunkSucceeded() {
+        tableLocks.onChunkSucceeded();
         if (doublings > 0 && ++successfulChunks % CHUNKS_PER_HALVING == 0) {
             doublings--;
         }

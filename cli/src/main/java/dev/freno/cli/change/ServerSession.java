@@ -39,6 +39,11 @@ sealed interface ServerSession {
         private static final int NOT_OWNER = 1095;
         private static final int MAX_KILL_ATTEMPTS = 2_000;
 
+        boolean waitsForMetadataLock(Connection other) throws SQLException {
+            String waiting = "SELECT id FROM information_schema.processlist WHERE id = ? AND state LIKE 'Waiting for%'";
+            return !Sql.queryString(other, waiting, id.number()).isEmpty();
+        }
+
         @Override
         public void abort(Connection own) throws IOException, SQLException {
             MySqlSessions.closeSocket(own);
@@ -96,10 +101,14 @@ sealed interface ServerSession {
             own.abort(Runnable::run);
         }
 
-        /** Returns whether another session waits for a lock on a table because of this backend. Needs no privilege. */
+        /**
+         * Returns whether another session waits for a lock on a table because of this backend, in a mode behind which the
+         * application's reads or writes queue up. A waiting query or {@code ANALYZE} holds up nothing else. Needs no privilege.
+         */
         boolean blocksTableLock(Connection other) throws SQLException {
             String blockers = "SELECT unnest(pg_blocking_pids(waiter.pid)) FROM pg_locks waiter"
-                    + " WHERE locktype = 'relation' AND NOT granted";
+                    + " WHERE locktype = 'relation' AND NOT granted"
+                    + " AND mode IN ('ShareLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock')";
             return !Sql.queryString(
                             other, "SELECT pid" + fromActivity() + " AND pid IN (" + blockers + ")", values.toArray())
                     .isEmpty();

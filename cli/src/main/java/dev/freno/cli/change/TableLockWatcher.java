@@ -9,6 +9,7 @@ import dev.freno.cli.login.DatabaseUrl;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -48,7 +49,11 @@ final class TableLockWatcher implements AutoCloseable {
     private final Duration chunkGrace;
     private final Consumer<String> warnings;
     private final Thread thread;
+    private final GiveWayPolicy policy = new GiveWayPolicy();
     private int failures;
+
+    /** Since when another session has been waiting for each transaction. The key is the start of the transaction. */
+    private final Map<Long, Long> blockingSinceNanos = new HashMap<>();
 
     /** The probes for each statement of the transactions that are watched now. Only for MySQL and MariaDB. */
     private Map<String, Set<String>> probesByStatement = Map.of();
@@ -123,15 +128,15 @@ final class TableLockWatcher implements AutoCloseable {
      * ends with a new transaction, so that the other clients of a small pool get their turn.
      */
     private void pollPostgres(Connection other, List<OpenTransaction> watched) throws SQLException {
-        boolean isMigrationWaiting = false;
+        List<OpenTransaction> blocking = new ArrayList<>();
         for (OpenTransaction transaction : watched) {
             Sql.execute(other, USE_LOGIN_ROLE);
             if (transaction.backend() instanceof ServerSession.PostgreSql backend && backend.blocksTableLock(other)) {
-                isMigrationWaiting = true;
-                cancelUnlessYoungChunk(other, transaction);
+                blocking.add(transaction);
             }
         }
-        if (isMigrationWaiting) {
+        giveWayIfDue(other, blocking);
+        if (!blocking.isEmpty()) {
             // Otherwise pg_stat_activity would stay the same until the end of the transaction.
             Sql.queryString(other, "SELECT pg_stat_clear_snapshot()");
             return;
@@ -147,15 +152,19 @@ final class TableLockWatcher implements AutoCloseable {
         Map<OpenTransaction, Set<String>> probesByTransaction = buildProbes(probes, watched);
         Set<String> distinctProbes = new LinkedHashSet<>();
         probesByTransaction.values().forEach(distinctProbes::addAll);
+        Set<OpenTransaction> blocking = new LinkedHashSet<>();
         for (String probe : distinctProbes) {
-            if (probes.isBlocked(probe)) {
-                for (Map.Entry<OpenTransaction, Set<String>> transaction : probesByTransaction.entrySet()) {
-                    if (transaction.getValue().contains(probe)) {
-                        cancelUnlessYoungChunk(other, transaction.getKey());
-                    }
-                }
+            List<OpenTransaction> undecided = watched.stream()
+                    .filter(transaction -> !blocking.contains(transaction)
+                            && probesByTransaction
+                                    .getOrDefault(transaction, Set.of())
+                                    .contains(probe))
+                    .toList();
+            if (!undecided.isEmpty() && probes.isBlocked(probe)) {
+                blocking.addAll(undecided);
             }
         }
+        giveWayIfDue(other, List.copyOf(blocking));
     }
 
     private Map<OpenTransaction, Set<String>> buildProbes(MetadataLockProbes probes, List<OpenTransaction> watched)
@@ -177,12 +186,32 @@ final class TableLockWatcher implements AutoCloseable {
         return probesByTransaction;
     }
 
-    private void cancelUnlessYoungChunk(Connection other, OpenTransaction transaction) throws SQLException {
+    private void giveWayIfDue(Connection other, List<OpenTransaction> blocking) throws SQLException {
+        long nowNanos = System.nanoTime();
+        blockingSinceNanos
+                .keySet()
+                .retainAll(blocking.stream().map(OpenTransaction::beganNanos).toList());
+        for (OpenTransaction transaction : blocking) {
+            long waitedNanos = nowNanos - blockingSinceNanos.computeIfAbsent(transaction.beganNanos(), _ -> nowNanos);
+            if (isYoungChunk(transaction) || waitedNanos < policy.allowedWait().toNanos()) {
+                continue;
+            }
+            // A probe is also blocked while the job itself waits for a long migration, which must not use up its
+            // rounds.
+            boolean isWaiting =
+                    transaction.backend() instanceof ServerSession.MySql session && session.waitsForMetadataLock(other);
+            transaction.session().giveWay(transaction, other, () -> isWaiting || policy.recordCancellation(nowNanos));
+        }
+    }
+
+    private boolean isYoungChunk(OpenTransaction transaction) {
         boolean isChunk = transaction.purpose() == TransactionPurpose.CHANGE
                 || transaction.purpose() == TransactionPurpose.CHANGE_WITHOUT_LOCK_TIMEOUT;
-        if (!isChunk || transaction.isOlderThan(chunkGrace)) {
-            transaction.session().giveWay(transaction, other);
-        }
+        return isChunk && !transaction.isOlderThan(chunkGrace);
+    }
+
+    void onChunkSucceeded() {
+        policy.recordProgress();
     }
 
     @Override

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sessions of a job on PostgreSQL. */
@@ -231,6 +232,41 @@ class DatabaseIT {
                 lab.primary()
                         .execute("select pg_terminate_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'");
             }
+        }
+    }
+
+    /** Regression: a job cancelled each chunk for a waiting reader, and two jobs cancelled each other's ANALYZE. */
+    @ParameterizedTest
+    @CsvSource({
+        "ACCESS SHARE, false",
+        "ROW EXCLUSIVE, false",
+        "SHARE UPDATE EXCLUSIVE, false",
+        "SHARE, true",
+        "ACCESS EXCLUSIVE, true"
+    })
+    void onlyAWaiterThatHoldsUpTheApplicationCountsAsAMigration(String mode, boolean isMigration) throws Exception {
+        Database database = job(lab.primary().address(), "");
+        try (Connection waiter = database.connect();
+                Connection holder = database.connect();
+                Connection watcher = database.connect()) {
+            Sql.execute(holder, "CREATE TABLE IF NOT EXISTS wanted ()");
+            holder.setAutoCommit(false);
+            Sql.execute(holder, "LOCK wanted");
+            ServerSession.PostgreSql backend = ServerSession.PostgreSql.byPid(
+                    Sql.queryRows(holder, "SELECT " + ServerSession.PostgreSql.IDENTITY)
+                            .getFirst(),
+                    "backend_start");
+            waiter.setAutoCommit(false);
+            FutureTask<?> lock = new FutureTask<>(() -> Sql.execute(waiter, "LOCK wanted IN " + mode + " MODE"));
+            Thread.ofVirtual().start(lock);
+            Eventually.eventually(
+                    "the session waits",
+                    Duration.ofSeconds(60),
+                    () -> lab.primary().queryLong("select count(*) from pg_locks where not granted") == 1);
+
+            assertThat(backend.blocksTableLock(watcher)).isEqualTo(isMigration);
+            holder.rollback();
+            lock.get();
         }
     }
 

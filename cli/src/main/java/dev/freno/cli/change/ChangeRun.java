@@ -264,7 +264,7 @@ public final class ChangeRun {
             view.printLine("The job's id is " + identity.id() + ".");
             StatusExchange exchange =
                     new StatusExchange(identity, database.url().user(), run, monitor::isHeldForSwitchover);
-            try (StatusPoller status = new StatusPoller(database, run, exchange)) {
+            try (StatusPoller status = new StatusPoller(run, exchange)) {
                 status.start(session);
                 if (stop.outsideMessage() == null) {
                     runJobs(run, status);

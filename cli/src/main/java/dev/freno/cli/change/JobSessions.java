@@ -99,7 +99,17 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
     @Override
     public Connection open() throws SQLException {
         Connection reusable = spare.take();
-        return reusable == null ? watchNewConnection(database.connect()) : reusable;
+        return reusable == null ? watchNewConnection(logIn()) : reusable;
+    }
+
+    /** Opens a connection without timeouts, whose statements are never cancelled. Thread-safe. */
+    Connection logIn() throws SQLException {
+        try {
+            return database.connect();
+        } catch (SQLException failed) {
+            kills.onLoginFailure(failed);
+            throw failed;
+        }
     }
 
     /** @throws SQLException also if this connection would replace one that an administrator has ended */

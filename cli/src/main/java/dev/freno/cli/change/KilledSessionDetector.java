@@ -71,6 +71,18 @@ final class KilledSessionDetector {
         return false;
     }
 
+    /**
+     * Receives each error of a login. If a MySQL server cannot be reached, the outage explains the lost session, and {@code
+     * Com_kill} may rise for other sessions until the outage ends. An error with a code, such as "Too many connections", comes
+     * from the server, and so is no outage.
+     */
+    synchronized void onLoginFailure(SQLException failure) {
+        if (!isPostgres && stateBeforeLoss != null && failure.getErrorCode() <= 0 && mayBeKill(failure)) {
+            stateBeforeLoss = null;
+            lastState = null;
+        }
+    }
+
     synchronized boolean hasUnexaminedLoss() {
         return stateBeforeLoss != null;
     }

@@ -4,7 +4,6 @@ import dev.freno.change.ChangeJob;
 import dev.freno.change.checkpoint.JobRegistry;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.TransactionRunner;
-import dev.freno.cli.login.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -42,7 +41,6 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
 
     private static final long VISIBLE_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
 
-    private final Database database;
     private final RunContext run;
     private final StatusExchange exchange;
     private final KilledSessionDetector kills;
@@ -66,8 +64,7 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
     private long loginPauseNanos = OVERDUE_NANOS;
     private volatile long dueNanos = exchangedNanos;
 
-    StatusPoller(Database database, RunContext run, StatusExchange exchange) {
-        this.database = database;
+    StatusPoller(RunContext run, StatusExchange exchange) {
         this.run = run;
         this.exchange = exchange;
         this.kills = run.sessions().killedSessionDetector();
@@ -251,7 +248,7 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         ownConnectionUsedNanos = System.nanoTime();
         Connection connection = ownConnection;
         if (connection == null) {
-            connection = database.connect();
+            connection = run.sessions().logIn();
             ownConnection = connection;
             JobRegistry.limitLockWaits(connection);
         }

@@ -353,4 +353,23 @@ class ServerRolesIT {
                     .isFalse();
         }
     }
+
+    /** Regression: a job stopped, and blamed an administrator, after an unrelated KILL QUERY while HAProxy was down. */
+    @Test
+    void unrelatedKillDuringAnOutageDoesNotStopTheJob() throws SQLException {
+        try (FaultProxy proxy = FaultProxy.startForPort(lab.primary().port());
+                JobSessions sessions = new JobSessions(root(lab, "127.0.0.1:" + proxy.port()), PACE, warning -> {});
+                Connection lost = sessions.open();
+                Connection unrelated = root(lab.primary()).connect()) {
+            proxy.closeAndRefuseConnections();
+            assertThatExceptionOfType(SQLException.class).isThrownBy(() -> Sql.execute(lost, "do 1"));
+            assertThatExceptionOfType(SQLException.class).isThrownBy(sessions::open);
+            lab.primary().execute("kill query " + Sql.queryString(unrelated, "select connection_id()"));
+            proxy.clearFaults();
+
+            try (Connection next = sessions.open()) {
+                assertThat(Sql.queryString(next, "select 1")).isEqualTo("1");
+            }
+        }
+    }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
 
     private final SpareConnection spare = new SpareConnection();
     private final AtomicBoolean isReconnectDue = new AtomicBoolean();
+    private final AtomicInteger loginAttempts = new AtomicInteger();
 
     private int doublings;
     private int successfulChunks;
@@ -92,14 +94,26 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
         this.pace = pace;
         this.canceller = new StatementCanceller(database, warnings);
         this.kills = new KilledSessionDetector(database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL);
-        this.tableLocks =
-                new TableLockWatcher(database, canceller::findOpenTransactions, pace.statementTimeout(), warnings);
+        this.tableLocks = new TableLockWatcher(
+                database, canceller::findOpenTransactions, loginAttempts::get, pace.statementTimeout(), warnings);
     }
 
     @Override
     public Connection open() throws SQLException {
         Connection reusable = spare.take();
-        return reusable == null ? watchNewConnection(logIn()) : reusable;
+        if (reusable != null) {
+            return reusable;
+        }
+        loginAttempts.incrementAndGet();
+        return watchNewConnection(logIn());
+    }
+
+    /**
+     * Returns how often the job has tried to log in. When this number rises, the watchers close their idle connections, because
+     * the account or its pool may have no other connection left. Thread-safe.
+     */
+    int countLoginAttempts() {
+        return loginAttempts.get();
     }
 
     /** Opens a connection without timeouts, whose statements are never cancelled. Thread-safe. */

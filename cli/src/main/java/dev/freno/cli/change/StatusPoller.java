@@ -58,6 +58,7 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
 
     private @Nullable Connection ownConnection;
     private long ownConnectionUsedNanos;
+    private int loginsBeforeOwnConnection;
     private long exchangedNanos = System.nanoTime();
     private long visibleNanos = exchangedNanos;
     private long nextLoginNanos = exchangedNanos;
@@ -146,7 +147,9 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
                 }
                 if (isOwnConnectionDue()) {
                     exchangeOnOwnConnection();
-                } else if (isClosed || System.nanoTime() - ownConnectionUsedNanos > OWN_CONNECTION_IDLE_NANOS) {
+                } else if (isClosed
+                        || System.nanoTime() - ownConnectionUsedNanos > OWN_CONNECTION_IDLE_NANOS
+                        || run.sessions().countLoginAttempts() != loginsBeforeOwnConnection) {
                     closeOwnConnection();
                 }
             } finally {
@@ -248,6 +251,7 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         ownConnectionUsedNanos = System.nanoTime();
         Connection connection = ownConnection;
         if (connection == null) {
+            loginsBeforeOwnConnection = run.sessions().countLoginAttempts();
             connection = run.sessions().logIn();
             ownConnection = connection;
             JobRegistry.limitLockWaits(connection);

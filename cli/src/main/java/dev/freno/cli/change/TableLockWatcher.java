@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -33,7 +34,7 @@ final class TableLockWatcher implements AutoCloseable {
     private static final Duration LONG_TRANSACTION = Duration.ofMillis(250);
 
     /** The watcher's connection is closed after this many polls without a long transaction. */
-    private static final int IDLE_POLLS = 100;
+    static final int IDLE_POLLS = 100;
 
     private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
@@ -46,6 +47,7 @@ final class TableLockWatcher implements AutoCloseable {
 
     private final Database database;
     private final Supplier<List<OpenTransaction>> transactions;
+    private final IntSupplier loginAttempts;
     private final Duration chunkGrace;
     private final Consumer<String> warnings;
     private final Thread thread;
@@ -61,15 +63,18 @@ final class TableLockWatcher implements AutoCloseable {
     /**
      * Starts the watcher's thread.
      *
+     * @param loginAttempts see {@link JobSessions#countLoginAttempts}
      * @param chunkGrace how long a chunk may run before it is cancelled, because it will usually commit by then
      */
     TableLockWatcher(
             Database database,
             Supplier<List<OpenTransaction>> transactions,
+            IntSupplier loginAttempts,
             Duration chunkGrace,
             Consumer<String> warnings) {
         this.database = database;
         this.transactions = transactions;
+        this.loginAttempts = loginAttempts;
         this.chunkGrace = chunkGrace;
         this.warnings = warnings;
         this.thread = Thread.ofVirtual().name("freno-table-locks").start(this::watch);
@@ -96,6 +101,7 @@ final class TableLockWatcher implements AutoCloseable {
     }
 
     private void connectAndPoll() throws InterruptedException {
+        int loginsBefore = loginAttempts.getAsInt();
         try (Connection other = database.connect()) {
             other.setNetworkTimeout(Runnable::run, Math.toIntExact(NETWORK_TIMEOUT.toMillis()));
             boolean isPostgres = database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL;
@@ -103,6 +109,9 @@ final class TableLockWatcher implements AutoCloseable {
             MetadataLockProbes probes = isPostgres ? null : new MetadataLockProbes(other);
             for (int idlePolls = 0; idlePolls < IDLE_POLLS; Thread.sleep(POLL)) {
                 List<OpenTransaction> watched = findLongTransactions();
+                if (watched.isEmpty() && loginAttempts.getAsInt() != loginsBefore) {
+                    return;
+                }
                 idlePolls = watched.isEmpty() ? idlePolls + 1 : 0;
                 if (probes == null) {
                     pollPostgres(other, watched);

@@ -30,6 +30,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -268,6 +270,35 @@ class DatabaseIT {
             holder.rollback();
             lock.get();
         }
+    }
+
+    /** Regression: at the account's connection limit, a script's next job failed to log in beside the idle watcher. */
+    @Test
+    void idleWatcherDisconnectsAsSoonAsTheJobNeedsAConnection() throws SQLException {
+        Database database = job(lab.primary().address(), "?application_name=watcher");
+        String connected = "select count(*) from pg_stat_activity where application_name = 'watcher'";
+        CancellableSession session =
+                CancellableSession.of(job(lab.primary().address(), "").connect(), true);
+        AtomicInteger loginAttempts = new AtomicInteger();
+        AtomicInteger idlePollsWhileConnected = new AtomicInteger();
+        Supplier<List<CancellableSession.OpenTransaction>> transactions = () -> {
+            CancellableSession.OpenTransaction open = session.openTransaction();
+            if (open == null && lab.primary().queryLong(connected) > 0) {
+                idlePollsWhileConnected.incrementAndGet();
+            }
+            return open == null ? List.of() : List.of(open);
+        };
+        try (Connection connection = session.proxyConnection();
+                TableLockWatcher _ =
+                        new TableLockWatcher(database, transactions, loginAttempts::get, Duration.ZERO, _ -> {})) {
+            connection.setAutoCommit(false);
+            Sql.queryString(connection, "SELECT 1");
+            Eventually.eventually("the watcher connects", () -> lab.primary().queryLong(connected) == 1);
+            loginAttempts.incrementAndGet();
+            connection.rollback();
+            Eventually.eventually("the watcher disconnects", () -> lab.primary().queryLong(connected) == 0);
+        }
+        assertThat(idlePollsWhileConnected).hasValueLessThan(TableLockWatcher.IDLE_POLLS);
     }
 
     /** A deferred trigger keeps the commit waiting for a lock until the cancellation has been tried. */

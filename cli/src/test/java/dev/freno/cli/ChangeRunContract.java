@@ -402,7 +402,7 @@ abstract class ChangeRunContract {
                             ? "select count(*) from pg_locks where not granted"
                             : "select count(*) from information_schema.processlist where state = 'User lock'")) {
                 // MySQL's event scheduler counts as a running thread.
-                assertThat(counter.countActive(sampler, 0)).isBetween(42, 43);
+                assertThat(counter.countActive(sampler)).isBetween(42, 43);
                 assertThat(counter.countWaiting(sampler)).isEqualTo(42);
             }
         }

@@ -2,6 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.Sql;
+import dev.freno.cli.change.pace.WorkSignal;
 import dev.freno.server.net.MySqlSessionId;
 import dev.freno.server.net.PostgresSessions;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
@@ -71,6 +73,9 @@ final class CancellableSession implements InvocationHandler {
      */
     private final String marker;
 
+    /** Null on PostgreSQL, where jobs have names, and behind a proxy, where a lock would stay on a pooled connection. */
+    private final @Nullable WorkSignal workSignal;
+
     private String jobComment = "";
     private ServerSession backend;
     private volatile String database = "";
@@ -95,6 +100,7 @@ final class CancellableSession implements InvocationHandler {
         this.connection = connection;
         this.sessionBackend = sessionBackend;
         this.marker = marker;
+        this.workSignal = sessionBackend instanceof ServerSession.MySql ? new WorkSignal(connection) : null;
         this.backend = sessionBackend;
     }
 
@@ -152,6 +158,10 @@ final class CancellableSession implements InvocationHandler {
                         && Proxy.getInvocationHandler(connection) instanceof CancellableSession session
                 ? session
                 : null;
+    }
+
+    static Optional<WorkSignal> findWorkSignal(Connection connection) {
+        return Optional.ofNullable(fromProxiedConnection(connection)).map(session -> session.workSignal);
     }
 
     /** Returns the connection that the job must use: a proxy that keeps commits and cancellations from overlapping. */

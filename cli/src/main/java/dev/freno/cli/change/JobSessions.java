@@ -4,6 +4,7 @@ import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.change.pace.WorkSignal;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import java.sql.Connection;
@@ -150,6 +151,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
 
     @Override
     public void release(Connection connection) {
+        CancellableSession.findWorkSignal(connection).ifPresent(WorkSignal::showWaiting);
         spare.keep(connection);
     }
 
@@ -183,6 +185,7 @@ final class JobSessions implements JobConnectionFactory, AutoCloseable {
         connection.setNetworkTimeout(
                 Runnable::run,
                 Math.toIntExact(NETWORK_TIMEOUT.plus(withLockWait).toMillis()));
+        CancellableSession.findWorkSignal(connection).ifPresent(WorkSignal::showWorking);
         CancellableSession session = CancellableSession.fromProxiedConnection(connection);
         if (session != null) {
             session.onTransactionBegun(purpose, postgresIdentity);

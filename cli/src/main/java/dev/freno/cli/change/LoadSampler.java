@@ -2,8 +2,10 @@ package dev.freno.cli.change;
 
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.sql.TransactionRunner;
+import dev.freno.cli.change.pace.JobSessionFilter;
 import dev.freno.cli.change.pace.SessionCounter;
 import dev.freno.cli.change.pace.SpeedController;
+import dev.freno.cli.change.pace.WorkSignal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -24,6 +26,7 @@ final class LoadSampler {
     private final RunContext run;
     private final SessionCounter counter;
     private final SpeedController controller;
+    private final JobSessionFilter jobFilter = new JobSessionFilter();
     private long fastestSampleNanos;
     private long sampledNanos = System.nanoTime();
     private long nextWaitingCountNanos = System.nanoTime();
@@ -112,15 +115,24 @@ final class LoadSampler {
     }
 
     private int countActiveSessions(Connection connection) throws SQLException {
-        CancellableSession sampling = CancellableSession.fromProxiedConnection(connection);
-        long otherOwnSessions = run.sessions().statementCanceller().findOpenTransactions().stream()
-                .filter(transaction -> !transaction.session().equals(sampling))
-                .count();
         long startNanos = System.nanoTime();
-        int sessions = counter.countActive(connection, (int) otherOwnSessions);
+        int sessions = counter.countActive(connection);
         long nanos = System.nanoTime() - startNanos;
         fastestSampleNanos = fastestSampleNanos == 0 ? nanos : Math.min(fastestSampleNanos, nanos);
-        return sessions;
+        return run.isPostgres() ? sessions : jobFilter.subtractJobs(sessions, () -> countJobSessions(connection));
+    }
+
+    /** Counts the other working sessions of all jobs. Without named locks, only those of this run are known. */
+    private int countJobSessions(Connection connection) {
+        CancellableSession sampling = CancellableSession.fromProxiedConnection(connection);
+        long ofThisRun = run.sessions().statementCanceller().findOpenTransactions().stream()
+                .filter(transaction -> !transaction.session().equals(sampling))
+                .count();
+        return Math.max(
+                (int) ofThisRun,
+                CancellableSession.findWorkSignal(connection)
+                        .map(WorkSignal::countOtherWorkers)
+                        .orElse(0));
     }
 
     private void sampleBetweenChunks(TransactionRunner session, BiConsumer<Integer, Duration> record) {

@@ -4,6 +4,7 @@ import dev.freno.change.ChangeJob;
 import dev.freno.change.checkpoint.JobRegistry;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.TransactionRunner;
+import dev.freno.cli.change.pace.WorkSignal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -119,6 +120,10 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
             } finally {
                 exchanging.unlock();
             }
+        }
+        TransactionRunner session = jobSession;
+        if (session != null && session.hasOpenConnection()) {
+            CancellableSession.findWorkSignal(session.connection()).ifPresent(WorkSignal::showWaiting);
         }
         synchronized (lending) {
             isLent = true;

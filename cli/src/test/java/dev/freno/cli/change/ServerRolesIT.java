@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import dev.freno.change.sql.JobConnectionFactory;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.change.pace.WorkSignal;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.PrimaryCheck;
@@ -370,6 +371,21 @@ class ServerRolesIT {
             try (Connection next = sessions.open()) {
                 assertThat(Sql.queryString(next, "select 1")).isEqualTo("1");
             }
+        }
+    }
+
+    /** Regression: a job counted the sessions of other jobs as the application's load. */
+    @Test
+    void accountWithoutProcessSeesWhetherTheJobOfAnotherAccountWorks() throws SQLException {
+        try (JobSessions otherJob = new JobSessions(root(lab.primary()), PACE, warning -> {});
+                Connection own = database("job:secret", lab.primary()).connect()) {
+            WorkSignal signal = new WorkSignal(own);
+            signal.showWorking();
+            Connection other = otherJob.open();
+            otherJob.prepareTransaction(other, JobConnectionFactory.TransactionPurpose.CHANGE);
+            Eventually.eventually("one other job works", () -> signal.countOtherWorkers() == 1);
+            otherJob.release(other);
+            assertThat(signal.countOtherWorkers()).isZero();
         }
     }
 }

@@ -32,7 +32,7 @@ public enum SessionCounter {
         }
 
         @Override
-        public int countActive(Connection connection, int otherOwnSessions) throws SQLException {
+        public int countActive(Connection connection) throws SQLException {
             return Integer.parseInt(Sql.queryString(connection, ACTIVE_SESSIONS));
         }
 
@@ -57,8 +57,8 @@ public enum SessionCounter {
         }
 
         @Override
-        public int countActive(Connection connection, int otherOwnSessions) throws SQLException {
-            return Math.max(0, readStatus(connection, "Threads_running") - 1 - otherOwnSessions);
+        public int countActive(Connection connection) throws SQLException {
+            return Math.max(0, readStatus(connection, "Threads_running") - 1);
         }
 
         @Override
@@ -79,11 +79,9 @@ public enum SessionCounter {
 
     /**
      * Returns the number of sessions that are running a statement, or waiting within one. On PostgreSQL, sessions count for
-     * as long as their transaction has written something.
-     *
-     * @param otherOwnSessions how many other sessions of this run are active, for a server that cannot tell them apart
+     * as long as their transaction has written something. On MySQL and MariaDB, the number includes other jobs.
      */
-    public abstract int countActive(Connection connection, int otherOwnSessions) throws SQLException;
+    public abstract int countActive(Connection connection) throws SQLException;
 
     /** Returns how many of the active sessions do no work, as far as the account can see. Costs more than counting them all. */
     public abstract int countWaiting(Connection connection) throws SQLException;

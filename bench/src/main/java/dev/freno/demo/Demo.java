@@ -76,6 +76,7 @@ final class Demo {
             printTitle("How far a " + scenario.replica + " was behind");
             view.printComparison(List.of(without, asking));
             printTable(List.of(without, asking), scenario.rows);
+            scenario.stopMeasuringLags();
             demonstratePurge(scenario);
             if (keep) {
                 printCommandsToTry(url, scenario, node);

@@ -126,6 +126,9 @@ abstract class DemoScenario implements AutoCloseable {
     /** Measures the current replication lag of each replica, in seconds. */
     abstract List<Double> measureLags() throws SQLException;
 
+    /** Ends the load that {@link #measureLags} puts on the primary, which {@code freno change} would take for an application. */
+    void stopMeasuringLags() {}
+
     /** Returns additional status lines, such as the WAL retained by a slot, as of the last lag measurement. */
     List<StatusLine> statusLines() {
         return List.of();

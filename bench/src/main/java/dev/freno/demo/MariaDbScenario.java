@@ -80,6 +80,12 @@ final class MariaDbScenario extends DemoScenario {
     }
 
     @Override
+    void stopMeasuringLags() {
+        servers.heartbeatWriter().pause();
+        truth.close();
+    }
+
+    @Override
     public void close() {
         truth.close();
         super.close();

@@ -4,6 +4,7 @@ import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.change.CancellableSession.OpenTransaction;
+import dev.freno.cli.change.pace.WorkSignal;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import java.sql.Connection;
@@ -107,6 +108,7 @@ final class TableLockWatcher implements AutoCloseable {
             boolean isPostgres = database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL;
             other.setAutoCommit(!isPostgres);
             MetadataLockProbes probes = isPostgres ? null : new MetadataLockProbes(other);
+            WorkSignal signal = new WorkSignal(other);
             for (int idlePolls = 0; idlePolls < IDLE_POLLS; Thread.sleep(POLL)) {
                 List<OpenTransaction> watched = findLongTransactions();
                 if (watched.isEmpty() && loginAttempts.getAsInt() != loginsBefore) {
@@ -115,8 +117,10 @@ final class TableLockWatcher implements AutoCloseable {
                 idlePolls = watched.isEmpty() ? idlePolls + 1 : 0;
                 if (probes == null) {
                     pollPostgres(other, watched);
-                } else {
+                } else if (!watched.isEmpty()) {
+                    signal.showWorking();
                     pollMySql(other, probes, watched);
+                    signal.showWaiting();
                 }
                 failures = 0;
             }

@@ -71,9 +71,10 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
             store.withHostsAsSeeds().withoutGaleraNodes();
         }
         if (isMySql() && (runsDiscovery ? !canMeasureLag : named.isEmpty())) {
-            // A store needs a metric. This one needs no privilege, and is only recorded.
+            // A store needs a metric. This one needs no privilege, and is only recorded. It must be quick,
+            // because jobs count a running probe as a session of the application.
             store.withFixedPrimary()
-                    .withMetric("load", "MetricQuery", "threads-running")
+                    .withMetric("load", "MetricQuery", "select 0")
                     .withMetric("load", "ThrottleThreshold", StoreDefinition.MAX_THREADS_RUNNING)
                     .withMetric("load", "Watch", true);
         } else if (isMySql()) {

@@ -11,6 +11,7 @@ import dev.freno.cli.change.pace.WorkSignal;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.PrimaryCheck;
+import dev.freno.cli.watch.SeededStore;
 import dev.freno.client.Answer;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.DatabaseCluster;
@@ -23,7 +24,11 @@ import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
+import dev.freno.server.config.StoreConfig;
 import dev.freno.server.net.MySqlSessionId;
+import dev.freno.server.stores.mysql.MetricQuery;
+import dev.freno.server.stores.mysql.MySqlSettings;
+import dev.freno.server.stores.probe.ServerSettings;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -387,5 +392,17 @@ class ServerRolesIT {
             otherJob.release(other);
             assertThat(signal.countOtherWorkers()).isZero();
         }
+    }
+
+    /** Regression: on MySQL, jobs gave way to each other's probes, which ran a slow SHOW GLOBAL STATUS for no purpose. */
+    @Test
+    void jobThatWatchesNoReplicaProbesOnlyAConstant() {
+        Database job = root(lab.primary());
+        ChangeSettings.ThrottleOptions options = new ChangeSettings.ThrottleOptions(
+                null, "", "change", Duration.ofSeconds(1), List.of(), true, List.of(), null);
+        StoreConfig store = new SeededStore(job, List.of(job.url().server()), options).storeConfigForJob(null, true);
+        assertThat(((MySqlSettings) ServerSettings.of(store)).queries())
+                .map(MetricQuery::text)
+                .containsExactly("select 0");
     }
 }

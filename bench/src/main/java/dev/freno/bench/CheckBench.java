@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Option;
  * <p>This class generates the load itself, because {@code wrk} and {@code h2load} cannot handle responses to HEAD, and
  * {@code ab} uses HTTP/1.0.
  */
-@Command(name = "check", description = "Throughput, latency and CPU of checks, beside others.")
+@Command(name = "check", description = "Throughput, latency and CPU of checks and turns, beside others.")
 final class CheckBench extends Bench.ComparisonBench {
     private static final List<Integer> CONNECTIONS = List.of(1, 16, 64);
     private static final int WARM_UP = 5;
@@ -73,7 +74,7 @@ final class CheckBench extends Bench.ComparisonBench {
     }
 
     @Override
-    void measure() throws IOException {
+    void measure() throws IOException, InterruptedException {
         try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(2));
                 ComparedFrenoNodes nodes = startFrenoNodesToCompare("ours", lab.directory(), storesConfig(lab))) {
             List<HttpServerUnderTest> servers = new ArrayList<>();
@@ -84,6 +85,8 @@ final class CheckBench extends Bench.ComparisonBench {
             against.ifPresent(url -> servers.add(new HttpServerUnderTest(
                     url.toString(), new InetSocketAddress(url.getHost(), url.getPort()), url.getRawPath(), pid)));
             compareHttpServers(servers);
+            new TurnCostMeasurement(Objects.requireNonNull(nodes.all().get("ours")))
+                    .printComparison(out, rounds, Duration.ofSeconds(seconds));
         }
     }
 
@@ -132,6 +135,26 @@ final class CheckBench extends Bench.ComparisonBench {
                 Percentiles.of(all, ThroughputAndLatency::p99Micros).median(),
                 Percentiles.of(all, ThroughputAndLatency::cpuMicros).median(),
                 all.stream().mapToLong(ThroughputAndLatency::refused).sum())));
+        for (HttpServerUnderTest other : servers.subList(1, servers.size())) {
+            if (other.pid != 0) {
+                Percentiles ratios = Percentiles.of(
+                        samples.values(),
+                        byServer -> medianCpu(byServer, servers.getFirst()) / medianCpu(byServer, other));
+                out.printf(
+                        Locale.ROOT,
+                        "%nCPU of a plain check, ours / %s: %.2f, the mean of the rows (%.2f to %.2f)%n",
+                        other.name,
+                        ratios.mean(),
+                        ratios.percentile(0),
+                        ratios.max());
+            }
+        }
+    }
+
+    private static double medianCpu(
+            Map<HttpServerUnderTest, List<ThroughputAndLatency>> byServer, HttpServerUnderTest server) {
+        return Percentiles.of(Objects.requireNonNull(byServer.get(server)), ThroughputAndLatency::cpuMicros)
+                .median();
     }
 
     /** Sends one request on every connection, waits for all responses, and repeats that for the given seconds. */

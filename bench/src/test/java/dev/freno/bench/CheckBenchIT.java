@@ -32,5 +32,7 @@ class CheckBenchIT {
                 .hasSize(12)
                 .allMatch(row -> row.matches(
                         "\\| (HEAD|GET), \\d+ connections \\| (ours|beside) \\| [1-9][0-9,]* \\| .* \\| 0 \\|"));
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .contains("CPU of a plain check, ours / beside: ", "\n| 100 | ", "\n| 1,000 | ");
     }
 }

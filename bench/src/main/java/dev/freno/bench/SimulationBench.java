@@ -52,6 +52,10 @@ final class SimulationBench extends Bench {
                 throw new GuaranteeViolatedException(
                         failure.what() + "; repeat it with --histories 1 --seed " + failure.seed());
             }
+            out.printf(
+                    Locale.ROOT,
+                    "%,d turns were granted, and none where a plain check was refused%n",
+                    simulation.grantedTurnCount());
             out.println("no check was answered wrongly; refused although all was well, by what had happened last:");
             out.println(simulation.describeNeedlessRefusals());
         }

@@ -282,7 +282,7 @@ final class CheckResponseVerifier {
         }
     }
 
-    private void reportWrongAnswer(String description) {
+    void reportWrongAnswer(String description) {
         wrongAnswer = description;
         world.logEvent("WRONG: " + description);
         node.describeHosts().forEach(world::logEvent);

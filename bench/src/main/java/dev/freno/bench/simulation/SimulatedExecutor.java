@@ -26,12 +26,13 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     }
 
     private ScheduledFuture<?> scheduleInSimulation(long nanos, Runnable task) {
+        ScheduledFuture<?> future = new NeverCompletingFuture<>();
         scheduler.scheduleNodeTask(nanos, mayBlock, () -> {
-            if (!isShutdown) {
+            if (!isShutdown && !future.isCancelled()) {
                 task.run();
             }
         });
-        return new NeverCompletingFuture<>();
+        return future;
     }
 
     @Override
@@ -84,8 +85,7 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
     }
 
     /**
-     * The future of a scheduled task. It never completes, which is enough because freno neither awaits nor cancels
-     * these tasks.
+     * The future of a scheduled task. It can only be cancelled, which is enough because freno awaits no such task.
      */
     private static final class NeverCompletingFuture<V> extends java.util.concurrent.CompletableFuture<V>
             implements ScheduledFuture<V> {

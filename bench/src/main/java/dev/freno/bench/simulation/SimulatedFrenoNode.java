@@ -204,6 +204,15 @@ final class SimulatedFrenoNode implements AutoCloseable {
         return freshnessNanos;
     }
 
+    StoreKey storeKey() {
+        return key;
+    }
+
+    /** Returns the checker of the node's present process, which a restart replaces. */
+    Checker checker() {
+        return process.checker;
+    }
+
     void reload(double threshold) {
         configuredThreshold = threshold;
         var _ = process.running.reloadStores(List.of(storeConfig()));

@@ -21,11 +21,15 @@ public final class Simulation implements AutoCloseable {
     /** One seed in this many also has a {@link ContainerRun}. */
     private static final int CONTAINER_RUN_INTERVAL = 8;
 
+    /** One seed in this many is repeated with workers, because requests for turns make the node probe more often. */
+    private static final int WORKERS_RUN_INTERVAL = 4;
+
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
     private final AtomicLong next;
     private final AtomicLong done = new AtomicLong();
     private final AtomicLong refusals = new AtomicLong();
+    private final AtomicLong turns = new AtomicLong();
     private final AtomicReference<@Nullable WrongCheckResponse> failure = new AtomicReference<>();
     private final FalseThrottlingStats needless = new FalseThrottlingStats();
     private final double strictness;
@@ -57,6 +61,11 @@ public final class Simulation implements AutoCloseable {
     /** Returns how often freno refused a check while a replica truly lagged by more than the threshold. */
     public long correctlyRefusedCheckCount() {
         return refusals.get();
+    }
+
+    /** Returns how many turns freno has granted, each of which was compared with a plain check. */
+    public long grantedTurnCount() {
+        return turns.get();
     }
 
     /**
@@ -100,6 +109,9 @@ public final class Simulation implements AutoCloseable {
         SimulationRun.RunOutcome result = SimulationRun.run(seed, seed, strictness, fetcher);
         if (result.wrongAnswer() == null && seed % CONTAINER_RUN_INTERVAL == 0) {
             record(seed, ContainerRun.run(seed, fetcher));
+        }
+        if (result.wrongAnswer() == null && seed % WORKERS_RUN_INTERVAL == 0) {
+            record(seed, SimulationRun.runWithWorkers(seed, strictness, fetcher, turns));
         }
         record(seed, result);
         done.incrementAndGet();

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,16 +61,29 @@ final class SimulationRun {
      * @param strictness the share of the threshold above which a lag must cause a refusal; 1 is what freno promises
      */
     static RunOutcome run(long worldSeed, long nodeSeed, double strictness, HttpFetcher fetcher) {
-        SimulationRun history = new SimulationRun(worldSeed, nodeSeed, strictness, fetcher);
+        return new SimulationRun(worldSeed, nodeSeed, strictness, fetcher).play();
+    }
+
+    /** Performs the run of a seed with {@link SimulatedWorkers}, and adds the number of their turns to the counter. */
+    static RunOutcome runWithWorkers(long seed, double strictness, HttpFetcher fetcher, AtomicLong turnCounter) {
+        SimulationRun run = new SimulationRun(seed, seed, strictness, fetcher);
+        SimulatedWorkers workers =
+                new SimulatedWorkers(run.world, run.node, new SplittableRandom(~seed), run.oracle::reportWrongAnswer);
+        workers.start();
+        RunOutcome outcome = run.play();
+        turnCounter.addAndGet(workers.grantedTurns());
+        return outcome;
+    }
+
+    private RunOutcome play() {
         String wrongAnswer;
         try {
-            history.scheduler.run();
-            wrongAnswer = history.oracle.firstWrongAnswer();
+            scheduler.run();
+            wrongAnswer = oracle.firstWrongAnswer();
         } catch (RuntimeException | Error bug) {
             wrongAnswer = describeBug(bug);
         }
-        return new RunOutcome(
-                wrongAnswer, history.oracle.correctRefusalCount(), history.oracle.needlessRefusals(), history.events);
+        return new RunOutcome(wrongAnswer, oracle.correctRefusalCount(), oracle.needlessRefusals(), events);
     }
 
     static String describeBug(Throwable bug) {

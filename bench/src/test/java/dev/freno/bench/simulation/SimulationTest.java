@@ -37,6 +37,14 @@ class SimulationTest {
         }
     }
 
+    @Test
+    void noTurnIsGrantedWhereAPlainCheckIsRefused() throws InterruptedException {
+        try (Simulation simulation = new Simulation(0)) {
+            assertNoWrongAnswer(simulation.run(5, NO_LIMIT));
+            assertThat(simulation.grantedTurnCount()).isPositive();
+        }
+    }
+
     /** Just after a freeze of freno, a stopped relay with a heartbeat passed for the primary, and a check got 200. */
     @Test
     void relayThatStopsWhileFrenoIsFrozenCausesNoWrongCheckResult() throws InterruptedException {

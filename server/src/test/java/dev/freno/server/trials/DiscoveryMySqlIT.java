@@ -2,7 +2,10 @@ package dev.freno.server.trials;
 
 import static dev.freno.lab.Eventually.eventually;
 
+import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.FreePorts;
+import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +84,32 @@ class DiscoveryMySqlIT extends DiscoveryScenarios {
             }
         } finally {
             third.execute("set global server_id = 3");
+        }
+    }
+
+    /** A stopped replica that rejected logins because of offline_mode was forgotten like one that is gone. */
+    @Test
+    void replicaInOfflineModeIsNotForgotten() throws SQLException {
+        String stores = SeededNode.forgettingAfterTwoSeconds(SeededNode.mySqlStores(first.address(), ""));
+        try (SeededNode node = SeededNode.startAlone(directory, stores)) {
+            node.awaitAllowed();
+            detach(second, first);
+            second.execute("set global offline_mode = on");
+            long before = countListings();
+            eventually("several rounds of discovery", () -> countListings() >= before + 8);
+            node.restartAndExpectRefusal(second.address());
+        } finally {
+            second.execute("set global offline_mode = off");
+        }
+    }
+
+    private long countListings() throws SQLException {
+        try (Connection connection = first.connect(
+                        new DatabaseAccount(ReplicaSet.USER, ReplicaSet.PASSWORD), "&allowPublicKeyRetrieval=true");
+                ResultSet status =
+                        connection.createStatement().executeQuery("show global status like 'Com_show_replicas'")) {
+            status.next();
+            return status.getLong(2);
         }
     }
 }

@@ -59,12 +59,11 @@ record AbsentMySqlServers(DiscoveryRound round, ServerPoller<MySqlReport> poller
         return report != null && round.servers().isMemberAt(server.address(), report);
     }
 
-    /** A server that refuses the login is running. */
     private boolean isUnreachable(KnownServer server) {
         ServerPoller.PollFailure failure = poller.failureOf(server.address());
         return failure == null
                 ? !answersAsMember(server) || round.servers().findServerThatHides(server.address()) != null
-                : !failure.kind().isLoginRefused();
+                : !failure.isServerRunning();
     }
 
     /** The account on a replica often may not list replicas, which is harmless unless sessions read its binary log. */

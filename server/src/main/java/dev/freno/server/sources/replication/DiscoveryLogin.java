@@ -58,6 +58,10 @@ public interface DiscoveryLogin {
             return kind;
         }
 
+        boolean isFromRunningServer() {
+            return kind.isLoginRefused() || problem == KnownProblem.OFFLINE_MODE;
+        }
+
         boolean isAtConnectionLimit() {
             return problem == KnownProblem.NO_CONNECTION_LEFT;
         }

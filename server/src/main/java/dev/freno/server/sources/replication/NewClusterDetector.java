@@ -55,7 +55,7 @@ record NewClusterDetector(KnownServers servers, List<InstanceKey> seeds, ServerP
         ServerPoller.PollFailure failure = poller.failureOf(address);
         return report == null
                 // A server that refuses the login is running, and may well be the known one.
-                ? (failure != null && failure.kind().isLoginRefused()) || isSourceOfAnsweringSeed(address)
+                ? (failure != null && failure.isServerRunning()) || isSourceOfAnsweringSeed(address)
                 : Stream.concat(
                                 servers.all().stream().map(KnownServer::identity),
                                 servers.forgotten().values().stream())

@@ -64,8 +64,13 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         R read(SqlConnection connection) throws SQLException;
     }
 
-    /** Why an address gave no report, and since when it has given none. */
-    record PollFailure(ProbeFailureKind kind, String detail, long sinceNanos, boolean hasEverAnswered) {}
+    /**
+     * Why an address gave no report, and since when it has given none.
+     *
+     * @param isServerRunning whether a server has refused the login, or has accepted it and then failed a query
+     */
+    record PollFailure(
+            ProbeFailureKind kind, String detail, long sinceNanos, boolean hasEverAnswered, boolean isServerRunning) {}
 
     ServerPoller(DiscoveryLogin login, ReportReader<R> reader, TimeSource moments) {
         this.login = login;
@@ -293,7 +298,8 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
                     TextSanitizer.sanitizeLine(Objects.requireNonNullElse(cause.getMessage(), kind.description())
                             .replaceFirst("^\\(conn=-?\\d+\\) ", "")),
                     earlier == null ? moments.now().nanos() : earlier.sinceNanos(),
-                    hasEverAnswered);
+                    hasEverAnswered,
+                    !(cause instanceof DiscoveryLogin.LoginException failedLogin) || failedLogin.isFromRunningServer());
         }
 
         void disconnect() {

@@ -17,15 +17,18 @@ import dev.freno.server.sources.DiscoveredHosts;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.ScriptedAddress.Server;
 import dev.freno.server.stores.mysql.MySqlSettings;
+import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which servers host discovery keeps while the servers behind the addresses change. */
+@Tag("slow")
 class MySqlDiscoveryTest {
     private static final StoreKey STORE = new StoreKey("mysql", "shop");
 
@@ -248,5 +251,17 @@ class MySqlDiscoveryTest {
                 List.of(List.of("99999", "u3", "127.0.0.1", "" + spare.key().port()));
         startDiscovery(primary);
         assertThat(findHosts()).contains(spare.key());
+    }
+
+    /** A running replica that answered with an error counted as unreachable, and was forgotten. */
+    @Test
+    void replicaThatAnswersWithAnErrorIsNotForgottenUntilItIsDown() {
+        startDiscovery(primary, Duration.ofSeconds(2));
+        replica.disconnectFrom(primary);
+        replica.server.refusal = new Answer.Refusal(3032, "HY000", "The server is currently in offline mode");
+        assertThat(findHosts()).contains(replica.key());
+        replica.close();
+        var _ = runRounds();
+        assertThat(findHosts()).containsExactly(primary.key());
     }
 }

@@ -23,6 +23,7 @@ final class ScriptedAddress implements AutoCloseable {
                 "00000000-0000-1000" + UUID.randomUUID().toString().substring(18);
         volatile List<List<String>> channels = List.of();
         volatile List<List<String>> replicas = List.of();
+        volatile Answer.Refusal refusal;
 
         Server(int id, String uuid, String hostName) {
             this.id = Integer.toString(id);
@@ -61,6 +62,9 @@ final class ScriptedAddress implements AutoCloseable {
         Server current = server;
         if (current == null) {
             return new Answer.HangUp();
+        }
+        if (current.refusal != null) {
+            return current.refusal;
         }
         if (sql.contains("@@hostname")) {
             return rows(

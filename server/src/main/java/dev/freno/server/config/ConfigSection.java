@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -240,7 +241,9 @@ public final class ConfigSection {
             }
             return Enum.valueOf(type, text.toUpperCase(Locale.ROOT).replace('-', '_'));
         };
-        return parseStringValue(key, parser.apply(description.defaultText()), parser);
+        String expected =
+                description.allowedValues().stream().collect(Collectors.joining("\", \"", "a string (\"", "\")"));
+        return readValue(key, value -> parser.apply(value.asString(expected)), parser.apply(description.defaultText()));
     }
 
     /** Converts a key's string with the parser, which rejects a value by throwing {@link IllegalArgumentException}. */

@@ -136,8 +136,13 @@ record ConfigValue(
 
     /** Returns the string with environment variables expanded and surrounding whitespace removed. */
     String asString() {
+        return asString("a string");
+    }
+
+    /** Returns the string. For a value of another type, the error names what is {@code expected}. */
+    String asString(String expected) {
         if (!isText()) {
-            throw typeMismatch("a string");
+            throw typeMismatch(expected);
         }
         return context.expandVariables(literal, place).strip();
     }

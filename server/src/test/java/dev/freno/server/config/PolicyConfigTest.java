@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
+import dev.freno.core.store.TurnSettings;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.ConfigLoader.FlagOverrides;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -256,5 +258,33 @@ class PolicyConfigTest {
                 .asString()
                 .startsWith("latin.json:2: not valid JSON")
                 .endsWith("a character that is not UTF-8: save the file as UTF-8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MySQL", "PostgreSQL"})
+    void turnKeysAreReadAndInheritedForEachKindOfDatabase(String section) {
+        String configuration = clusters(
+                        "\"User\":\"u\",\"Turns\":\"replicas\",",
+                        Map.of("a", "\"TurnApps\":[\"Archiver\"]", "b", "\"Turns\":\"off\""))
+                .replace("MySQL", section);
+
+        assertThat(policy(configuration, "a").turns())
+                .isEqualTo(new TurnSettings(TurnSettings.Mode.REPLICAS, Set.of("archiver")));
+        assertThat(policy(configuration, "b").turns().mode()).isEqualTo(TurnSettings.Mode.OFF);
+    }
+
+    /** Regression: the error for {@code "Turns": false} asked for a string, but did not name the possible values. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "Turns":false         | Turns: expected a string ("on", "replicas", "off"), found
+            "Turns":"primary"     | is none of on, replicas, off
+            "TurnApps":"archiver" | TurnApps: expected a list of strings
+            "TurnApps":[true]     | TurnApps[0]: expected a string
+            """)
+    void invalidTurnKeyIsRefusedWithWhatIsExpected(String key, String message) {
+        assertThat(fixture.problemMessages(configWithCluster(key)))
+                .singleElement()
+                .asString()
+                .contains(message);
     }
 }

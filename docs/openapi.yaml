@@ -45,6 +45,8 @@ paths:
       - $ref: '#/components/parameters/storeName'
       - $ref: '#/components/parameters/p'
       - $ref: '#/components/parameters/wait'
+      - $ref: '#/components/parameters/worker'
+      - $ref: '#/components/parameters/done'
       - $ref: '#/components/parameters/load'
     get:
       tags: [Checks]
@@ -65,6 +67,8 @@ paths:
       - $ref: '#/components/parameters/storeName'
       - $ref: '#/components/parameters/p'
       - $ref: '#/components/parameters/wait'
+      - $ref: '#/components/parameters/worker'
+      - $ref: '#/components/parameters/done'
       - $ref: '#/components/parameters/load'
     get:
       tags: [Checks]
@@ -785,6 +789,18 @@ components:
         found the store behind
       schema: {type: string}
     wait: {name: wait, in: query, description: 'Answer when the app may write, or after this time: `500ms`, `5s`, `1m`, at most 60 s', schema: {type: string, pattern: '^\d+(ms|s|m)?$'}}
+    worker:
+      name: worker
+      in: query
+      description: >-
+        Asks for a turn, and ends the previous turn of this worker. The id must be unique among all workers of the
+        store. Use it with `wait`
+      schema: {type: string}
+    done:
+      name: done
+      in: query
+      description: If this parameter is present, the turn of `worker` ends, and no new turn is asked for. Ignore the answer
+      schema: {type: string}
     load:
       name: load
       in: query
@@ -862,7 +878,9 @@ components:
       headers: *again
       content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}
     Behind:
-      description: The store refuses writes, for example because a replica is behind
+      description: >-
+        The store refuses writes, for example because a replica is behind. With the reason `NO_TURN`, only the worker's
+        turn has not come yet, and the worker asks again at once
       headers: *again
       content: {application/json: {schema: {$ref: '#/components/schemas/Check'}}}
     Wrong:
@@ -906,7 +924,7 @@ components:
             Present if the name in the command may be a mistake: no store or host has this name, or freno knows a
             similar name
     Reason:
-      enum: [OK, NO_LEADER, NO_SUCH_STORE, NO_APP, LOW_PRIORITY, APP_DENIED, NOT_COLLECTED_YET, NO_HOSTS, PROBE_FAILED, STALE, THRESHOLD_EXCEEDED, THRESHOLD_AHEAD, SHARE_DOMAIN, EXEMPT, READ_ONLY, RECOVERING]
+      enum: [OK, NO_LEADER, NO_SUCH_STORE, NO_APP, LOW_PRIORITY, APP_DENIED, NOT_COLLECTED_YET, NO_HOSTS, PROBE_FAILED, STALE, THRESHOLD_EXCEEDED, THRESHOLD_AHEAD, SHARE_DOMAIN, EXEMPT, READ_ONLY, RECOVERING, NO_TURN]
     Check:
       type: object
       required: [StatusCode, Value, Threshold, Message, Reason]
@@ -956,6 +974,10 @@ components:
           type: array
           items: {$ref: '#/components/schemas/MetricCheck'}
           description: The result for each metric, if the store has several metrics
+        TurnReuseMillis:
+          type: integer
+          description: >-
+            Present if the worker has got a turn: for how long the worker may start further chunks without asking again
     MetricCheck:
       type: object
       required: [Value, Threshold, Reason, Metric]
@@ -979,6 +1001,21 @@ components:
           type: array
           description: The steps of the decision, in order
           items: {type: object, required: [Step, Text], properties: {Step: {type: string}, Text: {type: string}}}
+        WhyNoTurns: {type: string, description: 'Why the store gives no turns, in sentences'}
+        Turns:
+          type: array
+          items: {$ref: '#/components/schemas/AppWorkers'}
+          description: Up to 25 apps that take turns on the store, beginning with the app in the path; absent if there are none
+    AppWorkers:
+      type: object
+      required: [App, Running, Waiting, Limit]
+      properties:
+        App: {type: string}
+        Running: {type: integer, description: The workers that have a turn}
+        Waiting: {type: integer, description: The workers that wait for a turn}
+        Limit:
+          enum: [NONE, REPLICA, PRIMARY, PRIORITY]
+          description: What has kept a worker from a turn within the last second. `PRIORITY` stands for apps of higher priority
 
     Throttle:
       type: object
@@ -1316,6 +1353,10 @@ components:
           items: {type: string}
           description: The apps that the store refuses, the one with the most refused checks first
         Held: {type: array, items: {type: string}, description: 'The apps that have to wait because of a throttle, and not because of the store'}
+        Turns:
+          type: array
+          items: {$ref: '#/components/schemas/AppWorkers'}
+          description: Up to 25 apps that take turns on the store, sorted by name; absent if there are none
         Past:
           type: array
           items: {type: [number, 'null']}

@@ -81,6 +81,9 @@ class DocumentedOutputTest {
         STATUS_WITH_HOSTS("start.md", "shop accepts writes.", DocumentedOutputTest::statusWithHosts),
         STATUS("on-call.md", "$ freno status", DocumentedOutputTest::status),
         EXPLAIN("on-call.md", "$ freno explain --app archiver --store main1", DocumentedOutputTest::explain),
+        EXPLAIN_TURNS("turns.md", "$ freno explain --app purge --store main1", DocumentedOutputTest::explainTurns),
+        EXPLAIN_NO_TURNS(
+                "turns.md", "$ freno explain --app backfill --store main1", DocumentedOutputTest::explainNoTurns),
         THROTTLE(
                 "on-call.md",
                 "$ freno throttle archiver --for 30m --reason 'locks on orders'",
@@ -238,6 +241,26 @@ class DocumentedOutputTest {
                            {"Step": "inventory", "Text": "The store has 2 hosts. freno last read the list of hosts from the configuration 2.3 s ago."}]}""".formatted(
                         RefusalCauseAndRemedy.of(CheckReason.THRESHOLD_EXCEEDED).remedyAsPlainText()))) {
             return run(node, "explain", "--app", "archiver", "--store", "main1");
+        }
+    }
+
+    private String explainTurns() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/explain/purge/mysql/main1", """
+                {"StatusCode": 200, "Reason": "OK", "Steps": [],
+                 "Text": "purge may write to main1 now: db2:3306 is 0.38 s behind, the threshold is 1 s.",
+                 "Turns": [{"App": "purge", "Running": 2, "Waiting": 30, "Limit": "REPLICA"},
+                           {"App": "backfill", "Running": 0, "Waiting": 4, "Limit": "PRIORITY"}]}""")) {
+            return run(node, "explain", "--app", "purge", "--store", "main1");
+        }
+    }
+
+    private String explainNoTurns() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/explain/backfill/mysql/main1", """
+                {"StatusCode": 200, "Reason": "OK", "Steps": [],
+                 "Text": "backfill may write to main1 now: db5:3306 is at 0.2, the threshold is 1.",
+                 "WhyNoTurns": "main1 gives no turns: none of its metrics is a lag. If your own query returns\
+                 the age of a heartbeat in seconds, set MetricIsAge."}""")) {
+            return run(node, "explain", "--app", "backfill", "--store", "main1");
         }
     }
 

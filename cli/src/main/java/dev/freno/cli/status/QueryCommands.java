@@ -66,6 +66,7 @@ public final class QueryCommands {
             if (explanation.advice() != null) {
                 out.println("What to do: " + explanation.advice());
             }
+            TurnsPrinter.printTurns(explanation, out);
             if (showsDetails) {
                 out.println();
                 explanation.steps().forEach(step -> out.println(DisplayFormat.localizeTimestamps(step.text())));

@@ -13,13 +13,18 @@ import org.jspecify.annotations.Nullable;
  * @param reason the reason code that the check would get, such as {@code THRESHOLD_EXCEEDED}
  * @param text a summary in a few sentences
  * @param advice what an operator can do about a refusal; null if there is no advice
+ * @param turns the apps that take turns on the store
+ * @param whyNoTurns why the store gives no turns, in sentences; null if no such reason is known
  */
 public record ExplainCheckResponse(
         int statusCode,
         String reason,
         String text,
         @Nullable String advice,
-        List<DecisionStep> steps) implements JsonWritable {
+        List<DecisionStep> steps,
+        List<AppWorkers> turns,
+        @Nullable String whyNoTurns)
+        implements JsonWritable {
     /** One step in the decision of a check, with a one-word name such as "rules" and an explanation in sentences. */
     public record DecisionStep(String name, String text) implements JsonWritable {
         static DecisionStep fromJson(JsonFields json) {
@@ -38,7 +43,9 @@ public record ExplainCheckResponse(
                 json.getString("Reason"),
                 json.getString("Text"),
                 json.getStringOrNull("Advice"),
-                json.mapObjectArray("Steps", DecisionStep::fromJson));
+                json.mapObjectArray("Steps", DecisionStep::fromJson),
+                AppWorkers.readList(json),
+                json.getStringOrNull("WhyNoTurns"));
     }
 
     @Override
@@ -47,6 +54,8 @@ public record ExplainCheckResponse(
                 .put("Reason", reason)
                 .put("Text", text)
                 .putIfNotNull("Advice", advice)
-                .putRecords("Steps", steps);
+                .putRecords("Steps", steps)
+                .putIfNotNull("WhyNoTurns", whyNoTurns);
+        AppWorkers.writeListUnlessEmpty(json, turns);
     }
 }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param hint advice or a warning for operators, without a final full stop; null if there is none
  * @param waitingApps the apps that the store currently refuses, the one with the most refused checks first
  * @param throttledApps the apps that a throttle refuses on this store
+ * @param turns the apps that take turns on this store
  * @param otherHosts the hosts of further metrics, such as the replication slots of a PostgreSQL primary; null if the
  *     store has no such metrics
  */
@@ -40,6 +41,7 @@ public record StoreStatus(
         @Nullable String hint,
         List<String> waitingApps,
         List<String> throttledApps,
+        List<AppWorkers> turns,
         LoadHistory recentLoads,
         List<HostStatusRow> hosts,
         @Nullable List<SecondaryMetricHostRow> otherHosts) {
@@ -133,6 +135,7 @@ public record StoreStatus(
                 json.getStringOrNull("Hint"),
                 json.getStrings("Waiting"),
                 json.getStrings("Held"),
+                AppWorkers.readList(json),
                 LoadHistory.fromJson(json),
                 json.mapObjectArray("Hosts", HostStatusRow::fromJson),
                 json.hasField("Followers") ? json.mapObjectArray("Followers", SecondaryMetricHostRow::fromJson) : null);
@@ -159,6 +162,7 @@ public record StoreStatus(
                 .put("Hint", hint)
                 .put("Waiting", waitingApps)
                 .put("Held", throttledApps);
+        AppWorkers.writeListUnlessEmpty(json, turns);
         recentLoads.write(json);
         notes.write(json);
         json.putRecords("Hosts", hosts);

@@ -50,6 +50,9 @@ class ResponsesTest {
     void explainResponseRoundTrips() {
         assertRoundTrip(ExplainCheckResponse::fromJson, """
             {"StatusCode":429,"Reason":"STALE","Text":"Wait.","Advice":"Look.","Steps":[{"Step":"rules","Text":"None."}]}""");
+        assertRoundTrip(ExplainCheckResponse::fromJson, """
+            {"StatusCode":200,"Reason":"OK","Text":"Write.","Steps":[],"WhyNoTurns":"Off.",
+            "Turns":[{"App":"a","Running":2,"Waiting":30,"Limit":"OF_A_NEWER_NODE"}]}""");
     }
 
     @Test

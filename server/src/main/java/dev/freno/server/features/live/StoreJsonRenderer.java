@@ -18,6 +18,7 @@ import dev.freno.server.events.EventText;
 import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import dev.freno.server.http.check.VerdictFormatter;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.responses.StoreStatus;
 import dev.freno.server.responses.StoreStatus.HostStatusRow;
 import dev.freno.server.responses.StoreStatus.SecondaryMetricHostRow;
@@ -53,6 +54,7 @@ public final class StoreJsonRenderer {
      * @param shortName the store's name, without its type if that is unambiguous
      * @param waiting the apps that the store currently refuses, ordered by refused checks, most first
      * @param blockedByRule the apps that rules refuse on this store
+     * @param turns the apps that take turns on this store
      */
     static void render(
             WebPageSnapshot snapshot,
@@ -60,6 +62,7 @@ public final class StoreJsonRenderer {
             String shortName,
             List<String> waiting,
             List<String> blockedByRule,
+            List<AppWorkers> turns,
             StoreLoadHistory history,
             Moment now) {
         StoreState state = report.state();
@@ -142,6 +145,7 @@ public final class StoreJsonRenderer {
                 hint,
                 Set.copyOf(waiting),
                 blockedByRule,
+                turns,
                 report.notes().stream().map(StoreReportNote::changeDetectionKey).toList(),
                 history.loadOfLastFullInterval(),
                 (history.currentIntervalIndex() + Math.floorMod(name.hashCode(), RESEND_STEPS)) / RESEND_STEPS));
@@ -179,6 +183,7 @@ public final class StoreJsonRenderer {
                     hint,
                     waiting,
                     blockedByRule,
+                    turns,
                     history.toLoadChartData(),
                     hosts,
                     others.isEmpty() ? null : otherHosts);

@@ -18,6 +18,7 @@ import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.ActiveRuleEntry;
+import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.LiveStatusUpdate;
 import dev.freno.server.responses.NodeSummary;
@@ -350,6 +351,9 @@ final class WebPageSnapshotBuilder {
                                     denied.getOrDefault(store, Set.of()),
                                     waiting.getOrDefault(store, List.of()),
                                     throttled),
+                            node.listWorkers(live).stream()
+                                    .limit(AppWorkers.MAX_LISTED)
+                                    .toList(),
                             history,
                             node.moments().now());
                 }

@@ -21,9 +21,13 @@ final class MetricCatalog {
             freno_checks_total | app, store, outcome | | Checks answered, for at most %d apps and %d pairs of app and \
             store. The outcome is allowed, refused, or failed (status 500). Checks that freno runs itself \
             to monitor each store's health are counted under the app `freno`.
-            freno_checks_waiting | | checks.waiting | Checks with a `wait` parameter that have not been answered yet. \
+            freno_checks_waiting | | checks.waiting | Checks with a `wait` parameter that wait until the app may write. \
             `freno_checks_total` counts them once they are answered.
             freno_verdicts_total | reason | | Checks answered, by the Reason field of the answer.
+            freno_turn_workers | app, store, state | | Workers that have a turn (running) or wait for a turn (waiting), \
+            for at most %d pairs of app and store. Waiting is normal. Only the leader has these series.
+            freno_turn_limit | app, store, limit | | Always 1; the label limit names what sets the pace of an app that \
+            takes turns: REPLICA, PRIMARY, PRIORITY (apps of higher priority) or NONE.
             freno_store_value | store, metric | aggregated.mysql.<store> | The value that checks compare with \
             the threshold: the highest among the store's hosts, not counting skipped or ignored hosts. \
             NaN if there is no fresh value.
@@ -93,6 +97,7 @@ final class MetricCatalog {
             """.formatted(
                     CheckCounters.MAX_APPS,
                     CheckCounters.MAX_PAIRS,
+                    TurnMetricsCollector.MAX_PAIRS,
                     StoreMetricsCollector.MAX_HOSTS,
                     HostHealthCheckMeters.MAX_STATUSES,
                     MetricsExporter.MAX_RULES);

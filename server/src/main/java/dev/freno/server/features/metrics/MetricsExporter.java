@@ -131,6 +131,7 @@ final class MetricsExporter implements NodeFeature {
                         StoreHealthMonitor.secondsSinceLastHealthy(last, now),
                         store.toString()));
         StoreMetricsCollector.addMetricsOfAllStores(samples, node.stores(), node.reports(), hasHostSeries, now);
+        TurnMetricsCollector.addMetricsOfAllStores(samples, node);
         addLeadershipMetrics(samples);
         addRuleMetrics(samples, node.group().rules().withoutExpiredRules(now.epochMillis()));
         Properties build = BuildProperties.read();

@@ -46,7 +46,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
      * Returns the JSON body of {@code /explain}: the check's status code, a summary that can be pasted into a chat, and
      * the steps of the decision in order.
      */
-    ExplainCheckResponse toResponse() {
+    ExplainCheckResponse toResponse(TurnExplanation turns) {
         String share = explained.hasPartialThrottleRatio() && explained.rule() != null
                 ? " This is for the checks that a rule lets through: " + EventText.describe(explained.rule()) + "."
                 : "";
@@ -84,7 +84,9 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                 explained.verdict().reason().toString(),
                 summarySentence() + describeIdleStore() + share + notes,
                 advice == null ? null : advice.remedyAsPlainText(),
-                steps);
+                steps,
+                turns.apps(),
+                turns.whyNoTurns());
     }
 
     private String summarySentence() {

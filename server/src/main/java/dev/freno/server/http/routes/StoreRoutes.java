@@ -117,9 +117,9 @@ final class StoreRoutes {
         String leader = explained.evidence().leading() ? status.serviceId() : status.leader();
         StoreKey suggested =
                 explained.verdict() instanceof CheckVerdict.UnknownStore unknown ? unknown.suggestedStore() : null;
-        return HttpAnswer.json(
-                JsonWriter.startObject(new CheckExplainer(explained, report, leader == null ? "" : leader).toResponse())
-                        .putIfNotNull(SuggestedStore.FIELD, suggested));
+        CheckExplainer explainer = new CheckExplainer(explained, report, leader == null ? "" : leader);
+        return HttpAnswer.json(JsonWriter.startObject(explainer.toResponse(TurnExplanation.of(check, node)))
+                .putIfNotNull(SuggestedStore.FIELD, suggested));
     }
 
     private @Nullable StoreReport findStoreReport(String type, String name) {

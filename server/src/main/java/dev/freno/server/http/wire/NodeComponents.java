@@ -8,7 +8,9 @@ import dev.freno.server.config.NodeConfig;
 import dev.freno.server.counters.NodeCounters;
 import dev.freno.server.events.EventPublisher;
 import dev.freno.server.group.Group;
+import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.report.StoreReport;
 import java.util.List;
@@ -33,4 +35,18 @@ public record NodeComponents(
         EventPublisher events,
         Supplier<ConfigStatus> configuration,
         Supplier<List<String>> warnings,
-        TimeSource moments) {}
+        TimeSource moments) {
+    /**
+     * Returns the apps that take turns on a store, sorted by name. The list is empty on a follower, because the workers
+     * of a former leader have moved to the new leader, and would be counted twice.
+     */
+    public List<AppWorkers> listWorkers(LiveStore store) {
+        if (!group.isLeader()) {
+            return List.of();
+        }
+        return store.turns().status(checker.now().nanos()).stream()
+                .map(app -> new AppWorkers(
+                        app.app(), app.running(), app.waiting(), app.limit().name()))
+                .toList();
+    }
+}

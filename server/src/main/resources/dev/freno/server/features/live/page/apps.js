@@ -2,6 +2,7 @@ import { bars } from './chart.js'
 import { endRule, exempt, isBehind, ruleLine, throttleButton } from './dialog.js'
 import { canvas, h, icon, list, say, settle } from './dom.js'
 import { appHistory, heldApps } from './server.js'
+import { describeTurns, withWaitingApps } from './turns.js'
 import * as words from './words.js'
 
 const hour = 3_600_000, redraw = 30_000
@@ -23,7 +24,7 @@ export default function apps(state, { name }) {
         .map(([kind, text]) => h('span', null, h(`i.${kind}`), text)))),
     h('div.app.scale', { 'aria-hidden': 'true' }, h('span'), axis), rows, said)
 
-  const all = ({ apps, rules, exempt: exemptions }) => name
+  const all = (apps, { rules, exempt: exemptions }) => name
     ? apps.filter(app => app.name === name).flatMap(app => app.now.map(one => ({ app: name, store: one.store, now: [one] })))
     : [...apps.map(app => ({ app: app.name, now: app.now })), ...silent([...rules, ...exemptions], apps).map(app => ({ app, now: [] }))]
   const label = row => row.store ? state.stores.find(one => one.name === row.store)?.short ?? words.short(row.store) : row.app
@@ -80,13 +81,14 @@ export default function apps(state, { name }) {
   const mostHeldFirst = settle(rows, label, held)
   function update(state, find) {
     if (state.connected && state.now - lately.at >= redraw) readHeld(state.now)
-    const found = mostHeldFirst(all(state), state.now).filter(row => label(row).toLowerCase().includes(find))
+    const found = mostHeldFirst(all(withWaitingApps(state), state), state.now).filter(row => label(row).toLowerCase().includes(find))
     say(title, name ?? words.appsHeadline(state.apps.filter(app => waits(app).length).length, new Set(state.rules.map(rule => rule.app)).size))
     say(axis, h('span', null, words.clock(state.now - hour)), h('span', null, 'now'))
     if (name) list(own, rulesOf(state, name, state.apps.find(app => app.name === name)?.now), rule => `${rule.store} ${rule.ratio == null}`, () => h('li'), (row, rule) => say(row, line(rule, name)))
     say(said, !found.length && (name ? `${name} does not ask now.` : find ? `No app matches “${find}”.` : 'No app has asked yet.'))
     list(rows, found, label, make, (element, row) => {
       const [what, , why] = element.children, asked = sum(row, one => one.allowed) + held(row), rules = name ? [] : rulesOf(state, row.app, row.now)
+      const turns = describeTurns(state.stores.filter(store => !row.store || store.name === row.store), row.app)
       element.row = row
       say(what, h('a', { href: row.store ? words.toStore(row.store) : words.toApp(row.app), 'data-move': true }, label(row)),
         h('span', null, row.now.length ? `${Math.round(asked)} a minute` : 'does not ask now'))
@@ -94,7 +96,9 @@ export default function apps(state, { name }) {
         waits(row).length > 0 && h('p', null, icon('behind'), 'Waits for ', words.links(waits(row).map(one => one.store), words.toStore),
           letGo(state, row)),
         rules.map(rule => h('p', null, line(rule, row.app))),
-        !waits(row).length && !rules.length && row.now.length > 0 && h('p.quiet', null, held(row) ? 'Held by a rule' : 'Runs freely'),
+        turns.map(text => h('p.quiet', null, text)),
+        !waits(row).length && !rules.length && row.now.length > 0 && (held(row) > 0 || !turns.length)
+          && h('p.quiet', null, held(row) ? 'Held by a rule' : 'Runs freely'),
         heldLately(row) && h('p.quiet', null, words.capital(words.heldFor(heldLately(row)))))
     })
     seen.forEach(element => element.isConnected ? drawPast(element) : seen.delete(element))

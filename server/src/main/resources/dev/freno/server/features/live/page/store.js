@@ -5,6 +5,7 @@ import { still } from './empty.js'
 import { showEvents, sign as signOf, text as textOf } from './events.js'
 import past, { lines } from './past.js'
 import thresholdTrial from './threshold.js'
+import { turnsTable } from './turns.js'
 import * as words from './words.js'
 import { silent, writersTable } from './writers.js'
 
@@ -47,7 +48,7 @@ export default function view(state, { name, query, go }) {
   const stack = h('div.stack', { tabindex: 0, role: 'group', 'aria-label': 'Lag. Left and right move through time.', onkeydown: keys },
     box, trial.grip, marks, trial.said, asks, lanes)
 
-  const writers = writersTable()
+  const turns = turnsTable(), writers = writersTable()
   const element = h('div', null,
     h('section.band', null,
       h('div.head', null, h('h1', null, words.short(name)), verdict, letGo, throttleButton(state, { store: words.short(name) })), rules,
@@ -59,7 +60,8 @@ export default function view(state, { name, query, go }) {
           h('button.plain', { onclick: () => move(.5), disabled: !fixed, 'aria-label': 'Later' }, '→')), metrics),
       told, missing, stack),
     h('div.columns', null,
-      h('section', null, h('h2', null, 'Hosts now'), table(['Host', current().unit === 's' ? 'Behind' : 'Value', 'Counts', ''], hosts), writers.element),
+      h('section', null, h('h2', null, 'Hosts now'), table(['Host', current().unit === 's' ? 'Behind' : 'Value', 'Counts', ''], hosts),
+        turns.element, writers.element),
       h('section', null, h('h2', null, 'What happened'), events)))
 
   const story = past(name, range)
@@ -135,6 +137,7 @@ export default function view(state, { name, query, go }) {
     const inside = story.events(state)
     showEvents(events, inside)
     if (story.told) drawMarks(drawLag(state), inside)
+    turns.update(store)
     writers.update(store)
     const rows = [...store.hosts.map(host => ({ ...host, threshold: store.threshold, unit: store.unit })), ...store.followers ?? []]
     list(hosts, rows, host => host.name, () => h('tr'), (row, host) => {

@@ -1,0 +1,45 @@
+package dev.freno.cli.status;
+
+import dev.freno.cli.terminal.Table;
+import dev.freno.cli.terminal.WordWrap;
+import dev.freno.server.responses.AppWorkers;
+import dev.freno.server.responses.ExplainCheckResponse;
+import java.io.PrintWriter;
+
+/** Prints the workers that take turns on a store, or why the store gives no turns. */
+final class TurnsPrinter {
+    private static final int COLUMNS = 80;
+
+    private TurnsPrinter() {}
+
+    /** Prints nothing if no app takes turns at present, or if the node is older than 1.6. */
+    static void printTurns(ExplainCheckResponse explanation, PrintWriter out) {
+        if (explanation.whyNoTurns() != null) {
+            WordWrap.wrap(explanation.whyNoTurns(), COLUMNS).lines().forEach(out::println);
+        }
+        if (explanation.turns().isEmpty()) {
+            return;
+        }
+        Table table = new Table("APP", "RUNNING", "WAITING", "PACE SET BY");
+        for (AppWorkers workers : explanation.turns()) {
+            table.addRow(
+                    workers.app(),
+                    Long.toString(workers.running()),
+                    Long.toString(workers.waiting()),
+                    describeLimit(workers.limit()));
+        }
+        out.println();
+        out.println("Workers that take turns:");
+        table.print(out);
+    }
+
+    private static String describeLimit(String limit) {
+        return switch (limit) {
+            case "NONE" -> "-";
+            case "REPLICA" -> "a replica";
+            case "PRIMARY" -> "the primary";
+            case "PRIORITY" -> "apps of higher priority";
+            default -> limit;
+        };
+    }
+}

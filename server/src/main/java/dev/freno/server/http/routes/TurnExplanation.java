@@ -1,0 +1,65 @@
+package dev.freno.server.http.routes;
+
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.rules.AppName;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricUnitKind;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.store.TurnSettings;
+import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.responses.AppWorkers;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.turn.ReplicaProgress;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of {@code /explain} about the turns of a check's store.
+ *
+ * @param apps the apps that take turns, beginning with the app of the check and its parts
+ * @param whyNoTurns why the store gives no turns; null if no such reason is known
+ */
+record TurnExplanation(List<AppWorkers> apps, @Nullable String whyNoTurns) {
+    private static final String HEARTBEAT_ADVICE =
+            " If your own query returns the age of a heartbeat in seconds, set MetricIsAge.";
+
+    static TurnExplanation of(CheckRequest check, NodeComponents node) {
+        LiveStore store = node.checker().findStore(check);
+        if (store == null) {
+            return new TurnExplanation(List.of(), null);
+        }
+        if (node.checker().replicaProgress(store, node.checker().now()) == ReplicaProgress.Unmeasured.NO_TURNS) {
+            String cause = describeCause(store.state().spec());
+            return new TurnExplanation(List.of(), store.key().name() + " gives no turns: " + cause);
+        }
+        List<AppWorkers> apps = node.listWorkers(store).stream()
+                .sorted(Comparator.comparing(
+                        workers -> !AppName.selfAndAncestors(workers.app()).contains(check.foldedApp())))
+                .limit(AppWorkers.MAX_LISTED)
+                .toList();
+        return new TurnExplanation(apps, null);
+    }
+
+    private static String describeCause(StoreSpec store) {
+        if (store.policy().turns().mode() == TurnSettings.Mode.OFF) {
+            return "they are switched off, by the key Turns or by --turns.";
+        }
+        List<MetricSpec> lags = store.metrics().stream()
+                .filter(metric -> metric.isTimeLagMetric() || metric.measure() == MetricUnitKind.SECONDS)
+                .toList();
+        if (lags.isEmpty()) {
+            return "none of its metrics is a lag." + HEARTBEAT_ADVICE;
+        }
+        List<MetricSpec> limitingLags = lags.stream()
+                .filter(metric -> !metric.watchOnly() && metric.threshold() > 0)
+                .toList();
+        if (limitingLags.isEmpty()) {
+            return "its lag is only watched, or has a threshold of 0.";
+        }
+        // An age gives no turns only while freno cannot compare positions, and has fallen back on the replicas' status.
+        return limitingLags.stream().anyMatch(MetricSpec::isTimeLagMetric)
+                ? "freno has only the lag that the replicas report, such as the whole seconds of Seconds_Behind_Source."
+                : "its lag is in whole seconds, or may jump between two probes." + HEARTBEAT_ADVICE;
+    }
+}

@@ -1,0 +1,82 @@
+package dev.freno.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.store.HostIgnoreRules;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricUnitKind;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.store.TurnSettings;
+import dev.freno.lab.Eventually;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.turn.TurnStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/** The store {@code mysql/main1} of a {@link TestNode}. Its replica applies turns only when the test records a lag. */
+final class StoreWithTurns {
+    static final String CHECK = "/check/purge/mysql/main1";
+    static final double THRESHOLD = 60;
+    static final long FRESHNESS_NANOS = Duration.ofMinutes(5).toNanos();
+
+    private final TestNode node;
+    private final LiveStore store;
+
+    /** Adds the store to the node, with the app {@code gem} in {@code TurnApps}. */
+    StoreWithTurns(TestNode node) {
+        this(node, TurnSettings.Mode.ON, new MetricSpec("lag", THRESHOLD, FRESHNESS_NANOS, MetricUnitKind.AGE, false));
+    }
+
+    StoreWithTurns(TestNode node, TurnSettings.Mode mode, MetricSpec metric) {
+        this.node = node;
+        var policy = new StoreSpec.CheckPolicy(List.of(), null, false, new TurnSettings(mode, Set.of("gem")));
+        store = new LiveStore(
+                new StoreSpec(new StoreKey("mysql", "main1"), List.of(metric), HostIgnoreRules.NONE, 0, policy));
+        store.setHosts(List.of(TestStores.HOST), node.moments.now());
+        store.replicaProgress().recordReplicaReading(0, Long.MAX_VALUE);
+        recordLag(0);
+        node.stores.liveStores.add(store);
+        node.served.replaceStores(node.stores.liveStores);
+    }
+
+    /** Records a reading of the replica. A lag of 0 covers all turns that have ended. */
+    void recordLag(double seconds) {
+        recordLag(seconds, false);
+    }
+
+    void recordLag(double seconds, boolean mayJump) {
+        node.moments.advance(Duration.ofMillis(1));
+        var reading = new MetricReading.Value(seconds, node.moments.now().nanos(), mayJump, null);
+        store.recordReading(TestStores.HOST, 0, reading, node.moments.now());
+        node.moments.advance(Duration.ofMillis(1));
+    }
+
+    /** Takes and ends turns until a further turn must wait for the replica. */
+    void useUpTurns() throws IOException {
+        int turns = 0;
+        while (node.get(CHECK + "?worker=first").status() == 200) {
+            assertThat(++turns).isLessThan(10);
+        }
+    }
+
+    /** Waits until exactly this many workers wait for a turn. */
+    void awaitWaitingWorkers(int count) {
+        Eventually.eventually(
+                "waiting workers", Eventually.DEFAULT_TIMEOUT, this::countWaitingWorkers, waiting -> waiting == count);
+    }
+
+    int countWaitingWorkers() {
+        return store.turns().status(node.moments.now().nanos()).stream()
+                .mapToInt(TurnStatus::waiting)
+                .sum();
+    }
+
+    /** Records a first count of the primary's sessions, after which the primary allows one turn at a time. */
+    void countSessionsOfPrimary() {
+        store.turns().recordActiveSessions(0, 0, node.moments.now().nanos());
+    }
+}

@@ -1,0 +1,138 @@
+package dev.freno.server.http;
+
+import static dev.freno.server.http.StoreWithTurns.CHECK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricUnitKind;
+import dev.freno.core.store.TurnSettings;
+import dev.freno.server.OpenApiDocument;
+import dev.freno.server.http.RawHttpClient.Response;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.responses.AppWorkers;
+import dev.freno.server.responses.ExplainCheckResponse;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests how {@code /explain}, {@code /now} and {@code /metrics} show turns. */
+class TurnReportsTest {
+    private static final String EXPLAIN = "/explain/purge/mysql/main1";
+
+    private final TestNode node = new TestNode();
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private static ExplainCheckResponse explain(TestNode asked) throws IOException {
+        return ExplainCheckResponse.fromJson(
+                JsonFields.parse(asked.get(EXPLAIN).body().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private void letTwoWorkersWait(StoreWithTurns store) {
+        var _ = node.requestAsync("GET", CHECK + "?worker=w1&wait=30s");
+        var _ = node.requestAsync("GET", CHECK + "?worker=w2&wait=30s");
+        store.awaitWaitingWorkers(2);
+    }
+
+    @Test
+    void followerExplainsTheWorkersOfTheLeader() throws IOException {
+        StoreWithTurns store = new StoreWithTurns(node);
+        store.countSessionsOfPrimary();
+        node.get(CHECK + "?worker=first");
+        letTwoWorkersWait(store);
+        try (TestNode follower = TestNode.createFollower()) {
+            follower.group.serviceId = "second";
+            follower.group.becomeFollowerOf(node.group.serviceId, node.address());
+            ExplainCheckResponse explanation = explain(follower);
+
+            assertThat(explanation.turns()).containsExactly(new AppWorkers("purge", 1, 2, "PRIMARY"));
+            assertThat(explanation.statusCode()).isEqualTo(200);
+            assertThat(explanation.whyNoTurns()).isNull();
+        }
+    }
+
+    @Tag("all-features")
+    @Test
+    void waitingWorkersAreShownButNotAsRefused() throws IOException {
+        StoreWithTurns store = new StoreWithTurns(node);
+        store.useUpTurns();
+        letTwoWorkersWait(store);
+
+        assertThat(node.get("/now").body()).contains("""
+                "Waiting":[],"Held":[],"Turns":[{"App":"purge","Running":0,"Waiting":2,"Limit":"REPLICA"}]""");
+        assertThat(node.get("/metrics").body())
+                .contains(
+                        "freno_turn_workers{app=\"purge\",state=\"running\",store=\"mysql/main1\"} 0.0",
+                        "freno_turn_workers{app=\"purge\",state=\"waiting\",store=\"mysql/main1\"} 2.0",
+                        "freno_turn_limit{app=\"purge\",limit=\"REPLICA\",store=\"mysql/main1\"} 1.0",
+                        "freno_store_refuses{reason=\"OK\",store=\"mysql/main1\"} 0.0");
+
+        node.group.leading = false;
+        assertThat(node.get("/metrics").body()).doesNotContain("freno_turn_");
+    }
+
+    @Tag("all-features")
+    @Test
+    void listsOfAppsAreLimitedAndExplainBeginsWithTheAppInQuestion() throws IOException {
+        StoreWithTurns store = new StoreWithTurns(node);
+        store.useUpTurns();
+        for (int i = 0; i < 500; i++) {
+            var _ = node.requestAsync("HEAD", "/check/app" + i + "/mysql/main1?wait=30s&worker=" + i);
+        }
+        store.awaitWaitingWorkers(500);
+
+        assertThat(explain(node).turns())
+                .hasSize(AppWorkers.MAX_LISTED)
+                .first()
+                .extracting(AppWorkers::app)
+                .isEqualTo("purge");
+        assertThat(node.get("/now").body().split("\"Running\"")).hasSize(AppWorkers.MAX_LISTED + 1);
+        assertThat(node.get("/metrics").body().lines())
+                .filteredOn(line -> line.startsWith("freno_turn_limit"))
+                .hasSize(500);
+    }
+
+    @Tag("all-features")
+    @Test
+    void responsesWithTurnsMatchTheSchema() throws IOException {
+        new StoreWithTurns(node).countSessionsOfPrimary();
+        assertDescribed("/check/:app/:storeType/:storeName", CHECK + "?worker=w1", "TurnReuseMillis");
+        assertDescribed("/check/:app/:storeType/:storeName", CHECK + "?worker=w2", "NO_TURN");
+        assertDescribed("/explain/:app/:storeType/:storeName", EXPLAIN, "Turns");
+        assertDescribed("/now", "/now", "Turns");
+    }
+
+    private void assertDescribed(String route, String target, String content) throws IOException {
+        OpenApiDocument api = new OpenApiDocument(node.get(OpenApiDocument.PATH).body());
+        Response response = node.get(target);
+        assertThat(response.body()).contains(content);
+        assertThat(api.findSchemaViolations(route, "get", response.status(), response.body()))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "OFF, AGE, 1, switched off, false",
+        "ON, AGE, 1, Seconds_Behind_Source, false",
+        "ON, AGE, 0, threshold of 0, false",
+        "ON, SECONDS, 1, whole seconds, true",
+        "ON, NUMBER, 1, none of its metrics is a lag, true"
+    })
+    void explainNamesWhyAStoreGivesNoTurns(
+            TurnSettings.Mode mode, MetricUnitKind unit, double threshold, String cause, boolean suggestsMetricIsAge)
+            throws IOException {
+        MetricSpec metric = new MetricSpec("lag", threshold, StoreWithTurns.FRESHNESS_NANOS, unit, false);
+        new StoreWithTurns(node, mode, metric).recordLag(0, true);
+
+        String text = explain(node).whyNoTurns();
+        assertThat(text).startsWith("main1 gives no turns: ").contains(cause);
+        assertThat(text.contains("MetricIsAge")).isEqualTo(suggestsMetricIsAge);
+    }
+}

@@ -7,6 +7,7 @@ import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.cli.watch.ReplicaWatchOptions;
 import dev.freno.cli.watch.SeededStore;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.TurnSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,19 @@ final class ReplicaDiscoveryFlags {
                     + " source, for this long (default: never).")
     private @Nullable Duration forgetAfter;
 
-    private record Options(Duration maxLag, List<InstanceKey> replicas, List<String> ignored, Duration forgetAfter)
+    @Option(
+            names = "--turns",
+            paramLabel = "MODE",
+            description = "With --database: whether workers take turns: on, off, or replicas if the load on the primary"
+                    + " should not limit the turns (default: on; with --ignore load, replicas).")
+    private TurnSettings.@Nullable Mode turns;
+
+    private record Options(
+            Duration maxLag,
+            List<InstanceKey> replicas,
+            List<String> ignored,
+            Duration forgetAfter,
+            TurnSettings.Mode turns)
             implements ReplicaWatchOptions {
         @Override
         public boolean ignoresReplicas() {
@@ -74,7 +87,8 @@ final class ReplicaDiscoveryFlags {
             rejectFlags(
                     line,
                     Stream.concat(
-                            Stream.of("--max-lag", "--replica", "--ignore", "--forget-after"), Stream.of(dependent)),
+                            Stream.of("--max-lag", "--replica", "--ignore", "--forget-after", "--turns"),
+                            Stream.of(dependent)),
                     "only with --database; otherwise the configuration decides that");
         }
         return address.isDatabaseSpecified();
@@ -104,6 +118,13 @@ final class ReplicaDiscoveryFlags {
         return Duration.ofSeconds(forgetAfter.toSeconds());
     }
 
+    private TurnSettings.Mode chooseTurnMode() {
+        if (turns != null) {
+            return turns;
+        }
+        return ignored.contains("load") ? TurnSettings.Mode.REPLICAS : TurnSettings.Mode.ON;
+    }
+
     /**
      * Logs in to the server of {@code --database}, and defines its store.
      *
@@ -131,7 +152,8 @@ final class ReplicaDiscoveryFlags {
             // The login by a Unix socket has found out the server's port.
             List<InstanceKey> seeds =
                     url.servers().size() > 1 ? url.servers() : database.url().servers();
-            SeededStore store = new SeededStore(database, seeds, new Options(maxLag, named, ignored, validForgetAfter));
+            SeededStore store = new SeededStore(
+                    database, seeds, new Options(maxLag, named, ignored, validForgetAfter, chooseTurnMode()));
             // Build the store's configuration now, to fail early if the database's name is not a valid store name.
             var _ = store.storeConfig();
             return store;

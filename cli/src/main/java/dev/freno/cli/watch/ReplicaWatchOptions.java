@@ -1,6 +1,7 @@
 package dev.freno.cli.watch;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.TurnSettings;
 import java.time.Duration;
 import java.util.List;
 
@@ -21,6 +22,11 @@ public interface ReplicaWatchOptions {
     /** After how long freno forgets a server that is gone; zero for never. */
     default Duration forgetAfter() {
         return Duration.ZERO;
+    }
+
+    /** Which servers limit the turns of a service's workers. */
+    default TurnSettings.Mode turns() {
+        return TurnSettings.Mode.ON;
     }
 
     /** Whether freno finds the replicas itself, because no flag chooses them. */

@@ -110,6 +110,9 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
     private StoreDefinition define() {
         StoreDefinition definition =
                 new StoreDefinition(database, storeKey().name(), seeds, options).withHostsAsSeeds();
+        if (options.turns() != TurnSettings.DEFAULT.mode()) {
+            definition.withTurns(options.turns());
+        }
         if (isMySql()) {
             return definition.withMetric("lag").withLoadMetricWhileNoReplicaCounts();
         }

@@ -66,15 +66,38 @@ final class HaProxyWaitingIT {
         }
     }
 
+    /** The constant lag of the store {@code distant} keeps its first turns unapplied for the whole test. */
+    @Test
+    void checksThatWaitForATurnOutlastTheTimeoutOfOtherChecks() throws IOException {
+        String template = Files.readString(HaProxyFrontIT.CONFIG);
+        try (LocalNode node = startNode();
+                ChildProcess _ =
+                        HaProxyFrontIT.start(template, proxyPort, Collections.nCopies(3, node.port()), directory)) {
+            String turn = "/check/app/mysql/distant?worker=w1&wait=2s";
+            awaitStatus(turn, 200);
+            awaitStatus(turn, 429);
+            try (KeepAliveConnection gem = new KeepAliveConnection(proxyPort)) {
+                gem.sendRawText(
+                        "GET /check/gem/mysql/distant HTTP/1.1\r\nHost: localhost\r\nUser-Agent: Faraday v2.9.0\r\n\r\n");
+                node.awaitBodyContaining("/metrics", "{app=\"gem\",state=\"waiting\",store=\"mysql/distant\"} 1.0");
+                // With the timeout of other checks, HAProxy gives up after four attempts of 1.5 s, and returns 504.
+                assertThat(gem.readResponse()).isEqualTo(200);
+            }
+        }
+    }
+
     private LocalNode startNode() {
         MariaDbCluster lab = SharedTestCluster.cluster();
         String stores = """
                 {"User": "%s", "Password": "%s", "MetricQuery": "select 0.25", "ThrottleThreshold": 1,
                  "ProbeDeadlineMillis": 20000, "FreshnessMillis": 20000, "Clusters": {
-                  "steady": {"StaticHostsSettings": {"Hosts": ["%s"]}}}}""".formatted(
+                  "steady": {"StaticHostsSettings": {"Hosts": ["%s"]}},
+                  "distant": {"MetricQuery": "select 600", "MetricIsAge": true, "ThrottleThreshold": 1000,
+                   "TurnApps": ["gem"], "StaticHostsSettings": {"Hosts": ["%s"]}}}}""".formatted(
                         lab.probeUser().name(),
                         lab.probeUser().password(),
-                        lab.primary().address());
+                        lab.primary().address(),
+                        lab.replica(0).address());
         return LocalNode.start(NodeFixture.config(directory, 0, "", stores));
     }
 

@@ -180,8 +180,8 @@ public final class HttpApi {
      * connections. Idempotent.
      */
     public Future<Void> close() {
-        waitingChecks.close();
         forwarder.beginShutdown();
+        waitingChecks.close();
         // Abandon the requests that are still being forwarded to the leader when the graceful shutdown period ends.
         return Future.join(loops.stream().map(HttpEventLoop::stopGracefully).toList())
                 .onComplete(drained -> {

@@ -152,4 +152,13 @@ class TurnContractTest {
         assertThat(direct.join().body()).contains(GRANTED);
         assertThat(forwarded.join().body()).contains(GRANTED);
     }
+
+    /** Regression: a forced leader, which leads until its end, forwarded the check to itself again and again. */
+    @Test
+    void leaderThatStopsDoesNotReleaseItsWaitingWorkers() throws IOException {
+        CompletableFuture<Response> answer = startWaiting(leader, "GET", TURN);
+        TestNode.await(leader.api.close());
+
+        assertThat(answer.join().body()).contains("NO_LEADER");
+    }
 }

@@ -146,6 +146,11 @@ public final class LeaderForwarder {
                 nodes.createHttpClient(vertx, connections, 4 * permits, RESPONSE_TIMEOUT), new Semaphore(permits));
     }
 
+    /** Returns whether this node has begun to stop. */
+    public boolean isShuttingDown() {
+        return leaders.isShuttingDown();
+    }
+
     private boolean isForwardingEnabled() {
         return config.followerSettings().requests() == NodeConfig.FollowerRequestMode.FORWARD;
     }

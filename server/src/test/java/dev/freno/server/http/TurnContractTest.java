@@ -161,4 +161,16 @@ class TurnContractTest {
 
         assertThat(answer.join().body()).contains("NO_LEADER");
     }
+
+    /** Regression: the leader delayed the answer, and the follower took the delay for a failure of the leader. */
+    @Test
+    void leaderDoesNotDelayACheckWhoseFollowerExpectsNoDelay() throws IOException {
+        store.useUpTurns();
+        try (TestNode withoutTurnApps = TestNode.createFollower()) {
+            withoutTurnApps.group.serviceId = "third";
+            withoutTurnApps.group.becomeFollowerOf(leader.group.serviceId, leader.address());
+
+            assertThat(withoutTurnApps.head(GEM_CHECK).status()).isEqualTo(200);
+        }
+    }
 }

@@ -63,7 +63,10 @@ public final class CheckHandler {
      */
     public Future<HttpAnswer> answerCheck(CheckRequest request, CheckOptions options, RequestContext context) {
         CheckRequest check = checker.resolveFallbackStore(request);
-        Duration wait = waitingChecks.waitTime(check, options);
+        // A follower passes on the delay for TurnApps as "wait". It takes any later answer for a failure of the leader.
+        Duration wait = ForwardingProtocol.isForwarded(context.request())
+                ? options.waitTime()
+                : waitingChecks.waitTime(check, options);
         long untilNanos = checker.now().nanos() + wait.toNanos();
         if (wait.isZero()) {
             long startNanos = timer.startSample();

@@ -173,4 +173,16 @@ class TurnContractTest {
             assertThat(withoutTurnApps.head(GEM_CHECK).status()).isEqualTo(200);
         }
     }
+
+    /** Regression: the page showed the app as held by the store, although none of its workers had been refused. */
+    @Test
+    void gapInTheLeaseCountsAsNoRefusalOfAForwardedWorker() throws IOException {
+        var _ = startWaiting(follower, "GET", TURN);
+        long checks = leader.metricValue("check.purge.total");
+
+        leader.group.leading = false;
+        Eventually.eventually("the wait has ended", () -> leader.metricValue("freno_http_answers_total.404") > 0);
+
+        assertThat(leader.metricValue("check.purge.total")).isEqualTo(checks);
+    }
 }

@@ -150,7 +150,11 @@ public final class CheckHandler {
         Moment now = checker.now();
         // Waiting for a turn is normal, and must not appear as a refusal in the metrics or in the history.
         boolean lacksTurn = answer instanceof TurnAnswer.NoTurn;
-        if (!lacksTurn && !options.isDone()) {
+        // A gap in the leader's lease ends all waits for turns. The follower asks again, and counts a final refusal.
+        boolean isRetried = options.worker() != null
+                && verdict instanceof CheckVerdict.NoLeader
+                && ForwardingProtocol.isForwarded(request);
+        if (!lacksTurn && !isRetried && !options.isDone()) {
             node.counters().checkCounters().count(check, verdict);
         }
         if (!check.app().isEmpty()) {

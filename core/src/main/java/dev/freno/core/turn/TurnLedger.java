@@ -49,6 +49,7 @@ public final class TurnLedger {
     private UsualDelay usualDelay = UsualDelay.UNKNOWN;
     private long grantedTurns;
     private int running;
+    private int appsInFlight;
     private boolean hasReplicas;
     private double threshold;
     private Overshoot overshoot = Overshoot.NONE;
@@ -77,8 +78,8 @@ public final class TurnLedger {
         if (app.isLowPriority && now - normalPriorityWaitedAt < SATURATED_SECONDS) {
             return TurnLimit.PRIORITY;
         }
-        boolean hasRoom =
-                app.window.hasRoom(app.inFlight, now) && storeWindow.hasRoom(inFlight(), now) && now >= drainUntil;
+        boolean storeHasRoom = appsInFlight < TurnRule.APPS_FOR_STORE_WINDOW || storeWindow.hasRoom(inFlight(), now);
+        boolean hasRoom = app.window.hasRoom(app.inFlight, now) && storeHasRoom && now >= drainUntil;
         if (hasReplicas && !hasRoom && !mayMatchPlainWriters(app, now)) {
             return TurnLimit.REPLICA;
         }
@@ -112,7 +113,7 @@ public final class TurnLedger {
         app.window = app.window.afterGrant(now);
         storeWindow = storeWindow.afterGrant(now);
         running++;
-        app.inFlight++;
+        addInFlight(app, 1);
         Turn turn = new Turn(app, ++grantedTurns, now);
         app.running.add(turn);
         openTurns.put(worker, turn);
@@ -132,9 +133,14 @@ public final class TurnLedger {
         stopRunning(turn, now);
         if (app.overdue.remove(turn)) {
             // The timeout came too early: the chunk may have committed only now, so the turn is in flight again.
-            app.inFlight++;
+            addInFlight(app, 1);
             awaitReplicas(turn, now);
         }
+    }
+
+    private void addInFlight(AppTurns app, int turns) {
+        appsInFlight += Integer.signum(app.inFlight + turns) - Integer.signum(app.inFlight);
+        app.inFlight += turns;
     }
 
     private void stopRunning(Turn turn, double now) {
@@ -163,7 +169,7 @@ public final class TurnLedger {
             }
         }
         while (unapplied.size() > MAX_IN_FLIGHT) {
-            unapplied.remove().turn.app().inFlight--;
+            addInFlight(unapplied.remove().turn.app(), -1);
         }
         activeApps.removeIf(app -> app.inFlight == 0 && app.overdue.isEmpty());
     }
@@ -171,7 +177,7 @@ public final class TurnLedger {
     /** Records that no replica is measured, so that only the primary limits the turns. */
     public void recordNoReplicas() {
         hasReplicas = false;
-        unapplied.forEach(ended -> ended.turn.app().inFlight--);
+        unapplied.forEach(ended -> addInFlight(ended.turn.app(), -1));
         unapplied.clear();
     }
 
@@ -204,7 +210,7 @@ public final class TurnLedger {
     }
 
     private void adjustWindows(List<EndedTurn> applied, double now) {
-        long appsInFlight = activeApps.stream().filter(app -> app.inFlight > 0).count();
+
         int inFlight = inFlight() + applied.size();
         double averageInFlight = (double) inFlight / appsInFlight;
         Map<AppTurns, List<EndedTurn>> byApp = new LinkedHashMap<>();
@@ -215,7 +221,7 @@ public final class TurnLedger {
             Applied measured = measure(turns, app.inFlight, turns.getLast().placeInApp, now);
             app.window = app.window.adjust(measured, new Target(usualDelay.seconds(), threshold, headroom), now);
             app.turnCost = TurnRule.estimateTurnCost(app.turnCost, measured);
-            app.inFlight -= turns.size();
+            addInFlight(app, -turns.size());
         });
         Target target = new Target(usualDelay.seconds(), threshold, TurnRule.STORE_HEADROOM);
         storeWindow = storeWindow.adjust(measure(applied, inFlight, applied.getLast().placeInStore, now), target, now);

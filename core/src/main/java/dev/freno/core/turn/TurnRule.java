@@ -22,6 +22,9 @@ final class TurnRule {
     /** Above the target of any app, so the store's window matters only if even one turn for each app is too much. */
     static final double STORE_HEADROOM = 0.5;
 
+    /** With fewer apps in flight, the store's window does not apply, so the long turns of one app delay no other app. */
+    static final int APPS_FOR_STORE_WINDOW = 4;
+
     /** The lag is measured to about a tenth of the threshold, so a smaller rise of the delay does not show a backlog. */
     private static final double NOISE_SHARE = 0.1;
 

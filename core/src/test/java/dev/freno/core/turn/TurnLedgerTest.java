@@ -32,6 +32,16 @@ class TurnLedgerTest {
     }
 
     @Test
+    void newAppDoesNotWaitForTheUnendedTurnsOfAnotherApp() {
+        // Two silent workers filled the window of a healthy store for more than a second.
+        ledger.recordLag(0, 1, 0);
+        ledger.grantTurn(app, "w1", 0);
+        ledger.grantTurn(app, "w2", 0);
+        assertThat(ledger.requestRoom(app, 0)).isEqualTo(TurnLimit.REPLICA);
+        assertThat(ledger.requestRoom(new AppTurns(false), 0)).isEqualTo(TurnLimit.NONE);
+    }
+
+    @Test
     void overloadedPrimaryLeavesEachAppOneTurn() {
         ledger.grantTurn(app, "w1", 0);
         for (int count = 0; count < 100; count++) {

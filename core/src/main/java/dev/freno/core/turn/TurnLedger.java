@@ -204,6 +204,9 @@ public final class TurnLedger {
     private void recordDelay(double delay, double now) {
         UsualDelay before = usualDelay;
         usualDelay = before.record(delay, threshold, now);
+        if (usualDelay.isClearlyAbove(before, threshold)) {
+            activeApps.forEach(app -> app.window = app.window.forgetBacklog());
+        }
         if (usualDelay.period() != before.period() && now - windowFullAt < SATURATED_SECONDS) {
             drainUntil = now + usualDelay.drainTime(delay, threshold);
         }

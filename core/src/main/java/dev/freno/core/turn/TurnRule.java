@@ -124,6 +124,11 @@ final class TurnRule {
             return inFlight < Math.round(size) && now >= nextGrantAt;
         }
 
+        /** Lets the window double again, because the supposed backlog has turned out to be a higher usual delay. */
+        Window forgetBacklog() {
+            return new Window(size, INITIAL.backlogAt, spacing, nextGrantAt);
+        }
+
         Window afterGrant(double now) {
             return new Window(size, backlogAt, spacing, Math.max(nextGrantAt, now - CATCH_UP_SECONDS) + spacing);
         }
@@ -175,6 +180,10 @@ final class TurnRule {
 
         double seconds() {
             return Math.min(lowest, lowestBefore);
+        }
+
+        boolean isClearlyAbove(UsualDelay before, double threshold) {
+            return seconds() - before.seconds() > APP_HEADROOM * threshold;
         }
 
         UsualDelay record(double delay, double threshold, double now) {

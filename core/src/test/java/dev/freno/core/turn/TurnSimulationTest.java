@@ -91,7 +91,7 @@ class TurnSimulationTest {
 
     @Test
     void lagThatOthersBeginToCauseBecomesTheUsualDelay() {
-        assertLagAndSpeed(1, 0.55, store -> {
+        assertLagAndSpeed(1, 0.65, store -> {
             store.addApp(8, 0.02);
             store.slowness = _ -> 0;
             store.distance = time -> time > 10 ? 0.6 : 0;

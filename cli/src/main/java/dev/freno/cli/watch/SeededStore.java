@@ -87,6 +87,8 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
         }
         if (maxBusy != null) {
             store.withMetric("busy", "MetricQuery", "busy").withMetric("busy", "ThrottleThreshold", maxBusy);
+            // Only a job without turns slows down as the sessions approach this limit.
+            store.withTurns(TurnSettings.Mode.OFF);
         }
         return runsDiscovery ? withDiscovery(store) : store.toStore();
     }

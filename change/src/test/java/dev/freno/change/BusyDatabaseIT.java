@@ -95,9 +95,9 @@ class BusyDatabaseIT extends BusyDatabaseContract {
     void deleteThatTimesOutInTheOptimizerFailsInsteadOfSkippingItsRows(String verb) throws SQLException {
         executeSql(
                 "CREATE TABLE links (a INT, b INT, c VARBINARY(255), KEY (b, c, a), KEY (c, b, a), PRIMARY KEY (a, b, c))",
-                "INSERT INTO links SELECT n, 0, 'a' FROM numbers");
+                "INSERT INTO links SELECT n, n, 'a' FROM numbers");
         List<RowKey> keys = IntStream.rangeClosed(1, 1_000)
-                .mapToObj(n -> new RowKey(List.of(Integer.toString(n), "0", "61")))
+                .mapToObj(n -> new RowKey(List.of(Integer.toString(n), Integer.toString(n), "61")))
                 .toList();
         try (Connection connection = connect()) {
             ChangeTask task = new ChangeTask.Statements(null, List.of(verb + " FROM links WHERE {chunk}"));

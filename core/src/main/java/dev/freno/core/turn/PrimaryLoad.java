@@ -1,5 +1,6 @@
 package dev.freno.core.turn;
 
+import dev.freno.core.turn.TurnRule.ApplicationState;
 import dev.freno.core.turn.TurnRule.NormalSessions;
 import dev.freno.core.turn.TurnRule.PrimaryLimit;
 
@@ -31,9 +32,10 @@ final class PrimaryLoad {
         countedAt = now;
         sessionSum += sessions;
         mostRunning = Math.max(mostRunning, running);
-        if (++counts == PrimaryLimit.COUNTS) {
-            boolean isOverloaded = normal.isClearlyExceededBy(sessionSum / counts, counts);
-            limit = limit.adjust(isOverloaded, hasHeldWorkers, mostRunning, now);
+        counts++;
+        ApplicationState state = normal.judge(sessionSum / counts, counts);
+        if (state != ApplicationState.UNCERTAIN) {
+            limit = limit.adjust(state == ApplicationState.OVERLOADED, hasHeldWorkers, mostRunning, now);
             clearCounts();
         }
     }

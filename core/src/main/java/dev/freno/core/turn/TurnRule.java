@@ -234,21 +234,41 @@ final class TurnRule {
     }
 
     /** The mean number of the application's active sessions, measured while each app runs at most one turn. */
-    record NormalSessions(double mean, int samples) {
-        static final NormalSessions UNKNOWN = new NormalSessions(0, 0);
+    record NormalSessions(double mean, double variance, int samples) {
+        static final NormalSessions UNKNOWN = new NormalSessions(0, 0, 0);
 
         /** A minute without workers, or three seconds with workers that are held at the floor. */
         private static final int MEMORY = 60;
 
+        private static final int MIN_COUNTS = 2;
+        private static final int MAX_COUNTS = 40;
+
         NormalSessions record(int sessions) {
             int weight = Math.min(MEMORY, samples + 1);
-            return new NormalSessions(mean + (sessions - mean) / weight, weight);
+            double latest = mean + (sessions - mean) / weight;
+            return new NormalSessions(
+                    latest, variance + ((sessions - mean) * (sessions - latest) - variance) / weight, weight);
         }
 
-        /** Allows a quarter more than normal, plus the scatter of a mean of so few counts. */
-        boolean isClearlyExceededBy(double sessions, int counts) {
-            return sessions > 1.25 * mean + 0.2 + 1.5 * Math.sqrt((mean + 0.1) / counts);
+        /**
+         * Compares the mean of the latest counts with the tolerated sessions. Single counts scatter widely, so a small
+         * difference needs more counts than a large one.
+         */
+        ApplicationState judge(double sessions, int counts) {
+            double excess = sessions - (1.15 * mean + 0.25);
+            double error = counts >= MAX_COUNTS ? 0 : Math.sqrt((variance + 0.05) / counts);
+            double errorOfBursts = counts >= MAX_COUNTS ? 0 : Math.sqrt(Math.max(variance, sessions) / counts);
+            if (counts < MIN_COUNTS || (excess > -error && excess <= 2 * errorOfBursts)) {
+                return ApplicationState.UNCERTAIN;
+            }
+            return excess > 0 ? ApplicationState.OVERLOADED : ApplicationState.NORMAL;
         }
+    }
+
+    enum ApplicationState {
+        NORMAL,
+        UNCERTAIN,
+        OVERLOADED
     }
 
     /**
@@ -260,10 +280,7 @@ final class TurnRule {
     record PrimaryLimit(int turns, double overloadAt, double rest) {
         static final PrimaryLimit INITIAL = new PrimaryLimit(1, Double.NEGATIVE_INFINITY, 0);
 
-        /** The number of session counts whose mean makes one adjustment. */
-        static final int COUNTS = 4;
-
-        private static final double MIN_REST = 0.25;
+        private static final double MIN_REST = 0.5;
         private static final double MAX_REST = 8;
 
         /**

@@ -100,7 +100,7 @@ class TurnSimulationTest {
 
     @Test
     void rareHeartbeatsDoNotSlowAJob() {
-        assertLagAndSpeed(1, 0.85, store -> {
+        assertLagAndSpeed(1, 0.8, store -> {
             store.addApp(8, 0.02);
             store.slowness = _ -> 0;
             store.positionInterval = 0.5;

@@ -18,6 +18,7 @@ public final class AppTurns {
     int inFlight;
     double turnCost = Double.POSITIVE_INFINITY;
     double grantedAt = Double.NEGATIVE_INFINITY;
+    double appliedAt = Double.NEGATIVE_INFINITY;
 
     public AppTurns(boolean isLowPriority) {
         this.isLowPriority = isLowPriority;

@@ -29,7 +29,7 @@ public final class TurnLedger {
     /** The most turns in flight. Beyond that, the oldest ended turn counts as applied. */
     static final int MAX_IN_FLIGHT = 100_000;
 
-    /** After this time without a turn, the limits start small again, because the next job may have heavier chunks. */
+    /** After this time without a turn in flight, the limits start small again, because the next job may have heavier chunks. */
     private static final double IDLE_SECONDS = 3;
 
     /** For how long after a worker had to wait the store counts as saturated. */
@@ -54,6 +54,7 @@ public final class TurnLedger {
     private double threshold;
     private Overshoot overshoot = Overshoot.NONE;
     private double grantedAt = NEVER;
+    private double appliedAt = NEVER;
     private double drainUntil = NEVER;
     private double plainWriteAt = NEVER;
     private double windowFullAt = NEVER;
@@ -102,10 +103,10 @@ public final class TurnLedger {
             stopRunning(oldest, now);
             oldest.app().overdue.remove(oldest);
         }
-        if (app.inFlight == 0 && now - app.grantedAt > IDLE_SECONDS) {
+        if (app.inFlight == 0 && now - Math.max(app.grantedAt, app.appliedAt) > IDLE_SECONDS) {
             app.window = Window.INITIAL;
         }
-        if (inFlight() == 0 && now - grantedAt > IDLE_SECONDS) {
+        if (inFlight() == 0 && now - Math.max(grantedAt, appliedAt) > IDLE_SECONDS) {
             storeWindow = Window.INITIAL;
             usualDelay = UsualDelay.UNKNOWN;
             primary.resetLimit();
@@ -199,6 +200,9 @@ public final class TurnLedger {
             recordDelay(now - applied.getLast().endedAt, now);
             adjustWindows(applied, now);
         }
+        if (unapplied.isEmpty()) {
+            drainUntil = Math.min(drainUntil, now + TurnRule.MAX_IDLE_PAUSE);
+        }
     }
 
     private void recordDelay(double delay, double now) {
@@ -213,7 +217,7 @@ public final class TurnLedger {
     }
 
     private void adjustWindows(List<EndedTurn> applied, double now) {
-
+        appliedAt = now;
         int inFlight = inFlight() + applied.size();
         double averageInFlight = (double) inFlight / appsInFlight;
         Map<AppTurns, List<EndedTurn>> byApp = new LinkedHashMap<>();
@@ -224,6 +228,7 @@ public final class TurnLedger {
             Applied measured = measure(turns, app.inFlight, turns.getLast().placeInApp, now);
             app.window = app.window.adjust(measured, new Target(usualDelay.seconds(), threshold, headroom), now);
             app.turnCost = TurnRule.estimateTurnCost(app.turnCost, measured);
+            app.appliedAt = now;
             addInFlight(app, -turns.size());
         });
         Target target = new Target(usualDelay.seconds(), threshold, TurnRule.STORE_HEADROOM);

@@ -28,6 +28,12 @@ final class TurnRule {
     /** The lag is measured to about a tenth of the threshold, so a smaller rise of the delay does not show a backlog. */
     private static final double NOISE_SHARE = 0.1;
 
+    /**
+     * The longest pause, in seconds, for replicas that have nothing left to apply. Pauses are computed from delays, and
+     * a threshold of a minute would otherwise let one stall stop a job for a further minute.
+     */
+    static final double MAX_IDLE_PAUSE = 1;
+
     private TurnRule() {}
 
     /**
@@ -164,7 +170,7 @@ final class TurnRule {
             }
             next = Math.max(1, next);
             double nextSpacing = doubles ? 0 : Math.min(applied.delay, targetDelay) / (PACE * next);
-            return new Window(next, lastBacklog, nextSpacing, nextGrantAt);
+            return new Window(next, lastBacklog, Math.min(nextSpacing, MAX_IDLE_PAUSE), nextGrantAt);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.freno.core.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.DoubleUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class TurnLedgerTest {
@@ -29,6 +30,33 @@ class TurnLedgerTest {
         assertThat(ledger.inFlight()).isOne();
         ledger.recordLag(0.5, 1, 5.6);
         assertThat(ledger.inFlight()).isZero();
+    }
+
+    /** Returns the chunks of 50 ms that one worker starts from second 250 to 260, at a threshold of 60 s. */
+    private int countChunks(DoubleUnaryOperator lagByTime) {
+        int chunks = 0;
+        for (int step = 0; step < 260 * 20; step++) {
+            double now = step / 20.0;
+            ledger.endTurn("w1", now);
+            ledger.recordLag(lagByTime.applyAsDouble(now), 60, now);
+            if (ledger.requestRoom(app, now) == TurnLimit.NONE) {
+                ledger.grantTurn(app, "w1", now);
+                chunks += now >= 250 ? 1 : 0;
+            }
+        }
+        return chunks;
+    }
+
+    @Test
+    void jobThatWaitsForARareHeartbeatIsNotIdle() {
+        // Each wait of more than 3 s reset the window, so the job ran two chunks for each heartbeat.
+        assertThat(countChunks(now -> now % 5)).isGreaterThan(180);
+    }
+
+    @Test
+    void jobResumesSoonAfterAStallBelowAHighThreshold() {
+        // The pause that drains the replicas lasted longer than the stall, although the replicas had caught up.
+        assertThat(countChunks(now -> now > 195 && now < 245 ? now - 195 : 0.1)).isGreaterThan(180);
     }
 
     @Test

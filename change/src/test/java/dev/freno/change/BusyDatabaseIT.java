@@ -154,7 +154,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
         assertThatRuntimeException()
                 .isThrownBy(() -> runToEnd(createJob(purge, connectionsForAccount(JOB), true)))
-                .withMessageContaining("A parent could stop matching");
+                .withMessageContainingAll("A parent could stop matching", "--allow-triggers");
 
         assertThat(countRows("orders")).isEqualTo(1_000);
     }

@@ -87,7 +87,8 @@ final class KeyConfirmingWriter implements ChunkWriter {
             throw new JobStoppedException("rolled back, because a trigger has changed the key of a row of "
                     + key.table().replace("`", "")
                     + ", so a later chunk could update that row again. The account needs the right TRIGGER to see the"
-                    + " trigger. With that right, freno can run an UPDATE without a join from a list of keys");
+                    + " trigger. With that right, freno can run an UPDATE without a join from a list of keys."
+                    + " If an updated row no longer matches the condition, add --allow-triggers instead");
         }
         return result;
     }

@@ -180,7 +180,8 @@ public final class ChildrenFirstDeleter {
                 throw new JobStoppedException(
                         "rolled back, because a trigger changes what the condition reads in " + root.name()
                                 + " when a child row is deleted. A parent could stop matching when its family is half deleted."
-                                + " First mark the parents in a column, and use that in the condition");
+                                + " First mark the parents in a column, and use that in the condition. If the trigger cannot"
+                                + " make the condition false, add --allow-triggers instead");
             }
             if (hasMatched && !matchesCondition(parent)) {
                 throw countConflictForRetry("the row " + parent.key() + " of " + root.name()

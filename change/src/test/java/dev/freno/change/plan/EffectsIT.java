@@ -153,7 +153,9 @@ class EffectsIT extends EffectsContract {
         createPricesAndAccount("BIGINT");
         createTriggerOnPrices("changed", "NOW()");
 
-        assertThatRuntimeException().isThrownBy(this::multiplyPricesByJoin).withMessageContaining("TRIGGER");
+        assertThatRuntimeException()
+                .isThrownBy(this::multiplyPricesByJoin)
+                .withMessageContainingAll("TRIGGER", "--allow-triggers");
 
         assertThat(countRows("prices WHERE cents = 5")).isEqualTo(100);
     }

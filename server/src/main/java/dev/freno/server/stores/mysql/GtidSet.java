@@ -189,6 +189,9 @@ public record GtidSet(
 
     @Override
     public boolean isAheadOf(ReplicationPosition other, String server) {
+        if (other instanceof BinlogCoordinates endOfLog) {
+            return log != null && log.contains(endOfLog) && !endOfLog.contains(log);
+        }
         long[] intervals = ranges.get(server);
         return other instanceof GtidSet set
                 && intervals != null

@@ -39,6 +39,22 @@ class BinlogCoordinatesTest {
         }
     }
 
+    /** After a restore of a primary without GTIDs, its broken replica seemed up to date until the third write. */
+    @ParameterizedTest
+    @CsvSource({
+        "a, binlog.000001, 900, true",
+        "a, binlog.000002, 499, true",
+        "a, binlog.000002, 500, false",
+        "a, binlog.000003, 4, false",
+        "b, binlog.000001, 4, false"
+    })
+    void replicaBeyondTheEndOfItsPrimarysLogIsAhead(String primary, String file, long offset, boolean expected) {
+        GtidSet replica =
+                GtidSet.parse("", true).withBinlogCoordinates(new BinlogCoordinates("a", "binlog.000002", 500));
+        assertThat(replica.isAheadOf(new BinlogCoordinates(primary, file, offset), primary))
+                .isEqualTo(expected);
+    }
+
     @Test
     void binlogsOfDifferentServersAreIncomparable() {
         BinlogCoordinates replica = new BinlogCoordinates("a", "binlog.000009", 4);

@@ -57,8 +57,12 @@ final class StoreWithTurns {
 
     /** Takes and ends turns until a further turn must wait for the replica. */
     void useUpTurns() throws IOException {
+        useUpTurns(CHECK);
+    }
+
+    void useUpTurns(String check) throws IOException {
         int turns = 0;
-        while (node.get(CHECK + "?worker=first").status() == 200) {
+        while (node.get(check + "?worker=first").status() == 200) {
             assertThat(++turns).isLessThan(10);
         }
     }

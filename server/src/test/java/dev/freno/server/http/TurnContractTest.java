@@ -36,7 +36,7 @@ class TurnContractTest {
     }
 
     private CompletableFuture<Response> startWaiting(TestNode node, String method, String target) throws IOException {
-        store.useUpTurns();
+        store.useUpTurns(target.split("\\?", 2)[0]);
         CompletableFuture<Response> answer = node.requestAsync(method, target);
         store.awaitWaitingWorkers(1);
         return answer;
@@ -165,7 +165,7 @@ class TurnContractTest {
     /** Regression: the leader delayed the answer, and the follower took the delay for a failure of the leader. */
     @Test
     void leaderDoesNotDelayACheckWhoseFollowerExpectsNoDelay() throws IOException {
-        store.useUpTurns();
+        store.useUpTurns(GEM_CHECK);
         try (TestNode withoutTurnApps = TestNode.createFollower()) {
             withoutTurnApps.group.serviceId = "third";
             withoutTurnApps.group.becomeFollowerOf(leader.group.serviceId, leader.address());

@@ -83,6 +83,10 @@ class TurnReportsTest {
     void listsOfAppsAreLimitedAndExplainBeginsWithTheAppInQuestion() throws IOException {
         StoreWithTurns store = new StoreWithTurns(node);
         store.useUpTurns();
+        // The store's window delays further apps only if four apps have turns in flight.
+        for (int i = 0; i < 3; i++) {
+            store.useUpTurns("/check/other" + i + "/mysql/main1");
+        }
         for (int i = 0; i < 500; i++) {
             var _ = node.requestAsync("HEAD", "/check/app" + i + "/mysql/main1?wait=30s&worker=" + i);
         }

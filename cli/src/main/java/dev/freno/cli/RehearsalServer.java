@@ -71,7 +71,7 @@ final class RehearsalServer implements AutoCloseable {
     }
 
     private static List<String> answerCommand(String packet) {
-        String command = packet.replaceFirst("/\\* freno .*?\\*/ ", "");
+        String command = packet.replaceAll("(/\\* freno .*?\\*/ )+", "");
         if (!command.matches("(?is).(select|show).*")) {
             return List.of(OK);
         }

@@ -73,7 +73,7 @@ final class HaProxyWaitingIT {
         try (LocalNode node = startNode();
                 ChildProcess _ =
                         HaProxyFrontIT.start(template, proxyPort, Collections.nCopies(3, node.port()), directory)) {
-            String turn = "/check/app/mysql/distant?worker=w1&wait=2s";
+            String turn = "/check/gem/mysql/distant?worker=w1&wait=2s";
             awaitStatus(turn, 200);
             awaitStatus(turn, 429);
             try (KeepAliveConnection gem = new KeepAliveConnection(proxyPort)) {

@@ -92,7 +92,8 @@ class StatementsPageTest {
                     deletes its rows in one transaction.
 
                     A move must not lose child rows, so freno refuses a cascade. It allows the cascade if the `INSERT` only adds up sums,
-                    or writes tombstones: only the key, or up to three more columns if that omits half of the table's columns.
+                    or writes tombstones: only the key, or up to three more columns if that omits half of the table's columns. freno
+                    then notes that the child rows get no copy, and reports the rows as inserted and deleted, not as moved.
                     """,
                     "INSERT INTO copies SELECT * FROM orders WHERE state = 'old'; DELETE FROM orders WHERE state = 'old'",
                     "WITH gone AS (DELETE FROM orders WHERE state = 'old' RETURNING *) INSERT INTO copies SELECT * FROM gone"),

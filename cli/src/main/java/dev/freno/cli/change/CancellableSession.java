@@ -110,7 +110,7 @@ final class CancellableSession implements InvocationHandler {
             if (isPostgres) {
                 return ofPostgres(connection);
             }
-            MySqlSessionId id = MySqlSessionId.of(connection);
+            MySqlSessionId id = MySqlSessionId.of(connection, System::nanoTime);
             CancellableSession session = id == null
                     ? new CancellableSession(connection, new ServerSession.BehindMySqlProxy(), newMarker())
                     : new CancellableSession(connection, new ServerSession.MySql(id), "");

@@ -51,7 +51,7 @@ sealed interface ServerSession {
 
         @Override
         public void cancel(Connection other) throws SQLException {
-            if (!id.isValidOn(other)) {
+            if (!id.isValidOn(other, System::nanoTime)) {
                 return;
             }
             // During each call of a stored function, the session belongs to the function's definer.

@@ -30,7 +30,7 @@ final class SlowStatementKiller implements AutoCloseable {
 
     /** Applies the statement timeout to this connection, instead of the previously watched one. */
     synchronized void watchConnection(Connection connection, Duration timeout) throws SQLException {
-        MySqlSessionId id = MySqlSessionId.of(connection);
+        MySqlSessionId id = MySqlSessionId.of(connection, System::nanoTime);
         session = id == null ? null : new WatchedSession(id, timeout.toSeconds());
         if (session != null && thread == null) {
             thread = Thread.ofVirtual().name("freno-statement-limit").start(this::pollProcessList);
@@ -57,7 +57,7 @@ final class SlowStatementKiller implements AutoCloseable {
         try (Connection connection = database.connect()) {
             while (true) {
                 WatchedSession watched = watchedSession();
-                if (watched == null || !watched.id.isValidOn(connection)) {
+                if (watched == null || !watched.id.isValidOn(connection, System::nanoTime)) {
                     // Kill nothing if the job has no session on this server. After a failover, the same connection id
                     // could belong to another application.
                     return;

@@ -146,7 +146,7 @@ record JobSession(long number, String jobId, String account, String host, String
                 String name = JobIdentity.SESSION_NAME + " " + jobId;
                 Sql.queryRows(connection, POSTGRES_TERMINATE, number, name, "/* " + name + " */ ");
             } else {
-                if (MySqlSessionId.of(connection) == null) {
+                if (MySqlSessionId.of(connection, System::nanoTime) == null) {
                     throw new SQLException(
                             "a proxy could take that number for another session. Connect to the server directly");
                 }

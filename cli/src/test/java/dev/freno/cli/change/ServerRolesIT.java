@@ -351,11 +351,12 @@ class ServerRolesIT {
     void sessionNumberIsInvalidOnAnotherServerAndAfterARestart() throws SQLException {
         try (Connection primary = root(lab.primary()).connect();
                 Connection replica = root(lab.replica(0)).connect()) {
-            MySqlSessionId id = Objects.requireNonNull(MySqlSessionId.of(primary));
-            assertThat(id.isValidOn(primary)).isTrue();
-            assertThat(id.isValidOn(replica)).isFalse();
+            MySqlSessionId id = Objects.requireNonNull(MySqlSessionId.of(primary, System::nanoTime));
+            assertThat(id.isValidOn(primary, System::nanoTime)).isTrue();
+            assertThat(id.isValidOn(replica, System::nanoTime)).isFalse();
             long beforeStartNanos = id.identifiedNanos() - Duration.ofDays(1).toNanos();
-            assertThat(new MySqlSessionId(id.number(), id.server(), beforeStartNanos).isValidOn(primary))
+            assertThat(new MySqlSessionId(id.number(), id.server(), beforeStartNanos)
+                            .isValidOn(primary, System::nanoTime))
                     .isFalse();
         }
     }

@@ -49,7 +49,7 @@ public final class MySqlConnection extends SqlConnection {
     /** Reads the id by which a later connection can kill this session. A session whose query is rejected is never killed. */
     void identifySession() throws SQLException {
         try {
-            sessionId = MySqlSessionId.of(jdbcConnection());
+            sessionId = MySqlSessionId.of(jdbcConnection(), this::nowNanos);
         } catch (SQLException rejected) {
             if (isClosed()) {
                 throw rejected;
@@ -79,7 +79,7 @@ public final class MySqlConnection extends SqlConnection {
     @Override
     public boolean killSessionOfOldConnection(SqlConnection earlier) throws SQLException {
         MySqlSessionId session = earlier instanceof MySqlConnection other ? other.sessionId : null;
-        if (session == null || !session.isValidOn(jdbcConnection())) {
+        if (session == null || !session.isValidOn(jdbcConnection(), this::nowNanos)) {
             return true;
         }
         long id = session.number();

@@ -134,4 +134,8 @@ record KnownCluster(
                 : other.standbys;
         return new KnownCluster(latestSeeds, all, retired, other.superseded, appliedCommands, latest);
     }
+
+    KnownCluster withStandbys(KnownStandbys latest) {
+        return new KnownCluster(seeds, servers, forgotten, superseded, appliedCommands, latest);
+    }
 }

@@ -149,13 +149,7 @@ public final class KnownClusterFile {
     /** Replaces only the standbys. Does nothing before the file has been read. */
     synchronized void writeStandbys(KnownStandbys latest) {
         if (current != null) {
-            var _ = write(new KnownCluster(
-                    current.seeds(),
-                    current.servers(),
-                    current.forgotten(),
-                    current.superseded(),
-                    current.appliedCommands(),
-                    latest));
+            var _ = write(current.withStandbys(latest));
         }
     }
 

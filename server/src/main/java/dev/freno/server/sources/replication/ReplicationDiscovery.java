@@ -204,7 +204,9 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
     /** Returns the known servers in the format of their file, for other nodes; null before the first round has ended. */
     public @Nullable JsonWritable exportKnownServers() {
         KnownCluster latest = published;
-        return latest == null ? null : json -> KnownClusterFile.writeFields(json, latest);
+        // A node imports only once, so it must also get the standbys that the probes have seen since the last round.
+        KnownStandbys seen = Objects.requireNonNull(standbys.get());
+        return latest == null ? null : json -> KnownClusterFile.writeFields(json, latest.withStandbys(seen));
     }
 
     /**

@@ -17,7 +17,7 @@ import http from "node:http";
 import https from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 
-export const VERSION = "1.5.0";
+export const VERSION = "1.6.0";
 
 const MILLIS_TO_ANSWER = 2000;
 const MILLIS_PER_QUESTION = 3000;

@@ -28,7 +28,7 @@ from contextlib import contextmanager
 from typing import Any, NamedTuple
 from urllib.parse import SplitResult, quote, unquote, urlsplit
 
-__version__ = "1.5.0"
+__version__ = "1.6.0"
 
 _LOG = logging.getLogger("freno")
 _AGENT = f"freno-client/{__version__} Python"

@@ -16,7 +16,7 @@ require "securerandom"
 # FRENO_URL says where freno answers, http://localhost:9777 without it; commas divide the nodes of a group.
 # FRENO_TOKEN is for nodes that want a login.
 module Freno
-  VERSION = "1.5.0"
+  VERSION = "1.6.0"
 
   # The app must not write, and waiting does not help, or has taken long enough.
   class NotPermitted < StandardError; end

@@ -14,9 +14,9 @@
 
   <properties>
     <bytecode.release>17</bytecode.release>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- That of this Spring Boot. -->
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
   </properties>
 

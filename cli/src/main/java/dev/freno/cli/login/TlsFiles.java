@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
-import org.mariadb.jdbc.client.tls.MariaDbX509EphemeralTrustingManager;
+import org.mariadb.jdbc.client.tls.MariaDbX509DeferredIdentityTrustManager;
 import org.mariadb.jdbc.client.tls.MariaDbX509TrustingManager;
 
 /**
@@ -124,7 +124,7 @@ record TlsFiles(DatabaseUrl url) {
             }
             // MariaDB 11.4 can also authenticate its self-signed certificate through the account's password.
             return isMySql()
-                    ? new MariaDbX509EphemeralTrustingManager(PemFiles.defaultTrustManager())
+                    ? new MariaDbX509DeferredIdentityTrustManager(PemFiles.defaultTrustManager())
                     : PemFiles.defaultTrustManager();
         } catch (GeneralSecurityException | PemException unusable) {
             throw new IOException(unusable.getMessage(), unusable);

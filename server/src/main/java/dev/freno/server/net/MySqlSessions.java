@@ -27,7 +27,7 @@ import org.mariadb.jdbc.HostAddress;
 import org.mariadb.jdbc.client.DataType;
 import org.mariadb.jdbc.client.impl.StandardClient;
 import org.mariadb.jdbc.client.tls.HostnameVerifier;
-import org.mariadb.jdbc.client.tls.MariaDbX509EphemeralTrustingManager;
+import org.mariadb.jdbc.client.tls.MariaDbX509DeferredIdentityTrustManager;
 import org.mariadb.jdbc.client.util.ClosableLock;
 import org.mariadb.jdbc.export.ExceptionFactory;
 import org.mariadb.jdbc.plugin.TlsSocketPlugin;
@@ -208,7 +208,7 @@ public final class MySqlSessions {
     private static void refuseClearPasswordInGreeting(MySqlGreeting greeting, Configuration options, LoginTls tls)
             throws ProtocolException {
         boolean isAllowed = options.restrictedAuth().contains(CLEAR_PASSWORD_PLUGIN)
-                && !(tls.trust() instanceof MariaDbX509EphemeralTrustingManager);
+                && !(tls.trust() instanceof MariaDbX509DeferredIdentityTrustManager);
         if (greeting.contains(CLEAR_PASSWORD_PLUGIN) && !isAllowed) {
             throw new ProtocolException("the server asks for the password in clear (" + CLEAR_PASSWORD_PLUGIN
                     + "), which it gets only with TLS of the mode verify-full");

@@ -3,6 +3,7 @@ package dev.freno.server.sources;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.FetchException;
 import java.io.ByteArrayInputStream;
@@ -64,7 +65,7 @@ final class HaProxyStatsPage {
      */
     static HaProxyStatsPage parse(byte[] body) throws FetchException {
         try (CsvReader<CsvRecord> csv = CsvReader.builder()
-                .allowExtraFields(true)
+                .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
                 .maxBufferSize(MAX_FIELD_CHARS)
                 .ofCsvRecord(new ByteArrayInputStream(body), StandardCharsets.UTF_8)) {
             return parseRows(csv.iterator(), body.length > 0 && body[body.length - 1] == '\n');

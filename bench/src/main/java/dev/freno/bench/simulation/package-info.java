@@ -20,6 +20,24 @@
  *
  * <p>A {@link dev.freno.bench.simulation.ContainerRun} also runs the real host discovery, against servers that restart
  * with new addresses and ids.
+ *
+ * <h2>What a run can contain</h2>
+ *
+ * <ul>
+ *   <li>Servers: two to four, with relays, a relay's own heartbeat, or a master-master pair; the primary is listed or
+ *       not.
+ *   <li>Workload: a busy primary, one transaction a second, or an idle primary; errant transactions.
+ *   <li>Failures: crashes, clean shutdowns, frozen servers, lost machines, slow or stopped replicas, an unreliable
+ *       network.
+ *   <li>Promotions: switchovers, lost transactions, a channel that is not reset, an old primary that returns, a cloned
+ *       disk.
+ *   <li>The node: restarts, reloads, lost leadership, a frozen machine, skipped hosts, failing host discovery.
+ *   <li>Workers, in a second run of one seed in four: up to 12 workers of three apps ask for turns, end them, or die.
+ *       The command fails if a worker gets a turn while a plain check of its app is refused. The workers cause no lag.
+ *   <li>Containers, in one seed of eight: the real host discovery, with MySQL and MariaDB pods that restart at new or
+ *       reused addresses and with new ids; a skipped replica that is rebuilt, a retired address that is reused, a
+ *       restore that erases the GTIDs, gh-ost; a seed that moves to another cluster, also to one with equal pods.
+ * </ul>
  */
 @NullMarked
 package dev.freno.bench.simulation;

@@ -7,7 +7,9 @@ import dev.freno.cli.request.ConnectionFlags;
 import dev.freno.cli.request.NodeCommand;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,10 +26,11 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** {@code docs/commands.md} lists all commands with the flags and exit statuses of their picocli annotations. */
 class CommandsPageTest {
-    private static final String FLAGS_HEADER = "\n| argument or flag | meaning |\n|---|---|\n";
-
     private final CommandLine freno = Freno.commandLine();
     private final StringBuilder page = new StringBuilder();
+
+    /** A flag that means the same in several commands is described at the first of them. The others link to it. */
+    private final Map<String, CommandSpec> firstCommandByFlagRow = new HashMap<>();
 
     /** Returns the commands of a topic, with each subcommand of a group such as {@code freno config}. */
     private List<CommandLine> commandsOf(HelpTopic topic) {
@@ -45,24 +48,25 @@ class CommandsPageTest {
     }
 
     private void appendIndex() {
+        page.append("\n| topic | commands |\n|---|---|\n");
         for (HelpTopic topic : HelpTopic.values()) {
-            page.append("\n| ").append(topic.title).append(" | |\n|---|---|\n");
-            for (CommandLine command : commandsOf(topic)) {
-                CommandSpec spec = command.getCommandSpec();
-                appendRow(
-                        "[`" + spec.qualifiedName() + "`](#" + spec.qualifiedName("-") + ")",
-                        toMarkdown(spec.usageMessage().description()[0]));
-            }
+            String links = commandsOf(topic).stream()
+                    .map(CommandLine::getCommandSpec)
+                    .map(spec -> linkTo(spec, spec.qualifiedName().substring("freno ".length())))
+                    .collect(Collectors.joining(", "));
+            page.append(row(topic.title, links));
         }
     }
 
     private void appendSharedFlagsAndStatuses() {
         CommandLine status = findCommand("status");
         page.append("\n## Node and login\n\nAll commands that send requests to a node take these flags:\n");
-        page.append(FLAGS_HEADER);
-        status.getCommandSpec().options().stream()
-                .filter(option -> !option.hidden() && isConnectionFlag(option))
-                .forEach(option -> appendArgument(option, status.getHelp()));
+        appendFlagTable(
+                "flag",
+                status,
+                status.getCommandSpec().options().stream()
+                        .filter(option -> !option.hidden() && isConnectionFlag(option))
+                        .toList());
         page.append("\nThey have these exit statuses, unless the command lists its own:\n");
         appendExitStatuses(sharedExitStatuses());
     }
@@ -80,27 +84,45 @@ class CommandsPageTest {
                                 .sorted(Comparator.comparingInt(OptionSpec::order)))
                 .filter(argument -> !argument.hidden())
                 .toList();
+        List<ArgSpec> newArguments = new ArrayList<>();
+        List<String> linksToEarlierFlags = new ArrayList<>();
+        for (ArgSpec argument : arguments) {
+            CommandSpec earlier = firstCommandByFlagRow.putIfAbsent(flagRow(argument, command.getHelp()), spec);
+            if (earlier != null && argument instanceof OptionSpec option) {
+                linksToEarlierFlags.add(linkTo(earlier, option.longestName()));
+            } else {
+                newArguments.add(argument);
+            }
+        }
         if (command.equals(findCommand("change"))) {
             for (ChangeHelp.FlagGroup group : ChangeHelp.FlagGroup.values()) {
-                page.append("\n| ").append(group.title).append(" | |\n|---|---|\n");
-                group.arguments(spec).forEach(argument -> appendArgument(argument, command.getHelp()));
+                appendFlagTable(group.title, command, group.arguments(spec));
             }
-        } else if (!arguments.isEmpty()) {
-            page.append(FLAGS_HEADER);
-            arguments.forEach(argument -> appendArgument(argument, command.getHelp()));
+        } else if (!newArguments.isEmpty()) {
+            appendFlagTable("argument", command, newArguments);
+        }
+        boolean asksNode = spec.options().stream().anyMatch(CommandsPageTest::isConnectionFlag);
+        if (asksNode) {
+            linksToEarlierFlags.add("[node and login](#node-and-login)");
+        }
+        if (!linksToEarlierFlags.isEmpty()) {
+            page.append("\nShared flags: " + String.join(", ", linksToEarlierFlags) + ".\n");
         }
         List<String> statuses = spec.usageMessage().exitCodeList().entrySet().stream()
                 .map(status -> status.getKey() + ":" + status.getValue())
                 .toList();
-        boolean hasOwnStatuses = !statuses.isEmpty() && !statuses.equals(sharedExitStatuses());
-        if (spec.options().stream().anyMatch(CommandsPageTest::isConnectionFlag)) {
-            page.append("\nSee also the flags ")
-                    .append(hasOwnStatuses ? "" : "and exit statuses ")
-                    .append("of [Node and login](#node-and-login).\n");
-        }
-        if (hasOwnStatuses) {
+        if (!statuses.isEmpty() && !statuses.equals(sharedExitStatuses())) {
             appendExitStatuses(statuses);
         }
+    }
+
+    private void appendFlagTable(String title, CommandLine command, List<? extends ArgSpec> arguments) {
+        page.append('\n').append(row(title, "meaning")).append("|---|---|\n");
+        arguments.forEach(argument -> page.append(flagRow(argument, command.getHelp())));
+    }
+
+    private static String linkTo(CommandSpec command, String code) {
+        return "[`" + code + "`](#" + command.qualifiedName("-") + ")";
     }
 
     /** Returns the synopsis with one line for each form of the command, whatever the width of the terminal is. */
@@ -122,7 +144,7 @@ class CommandsPageTest {
         return List.of(NodeCommand.class.getAnnotation(Command.class).exitCodeList());
     }
 
-    private void appendArgument(ArgSpec argument, Help help) {
+    private static String flagRow(ArgSpec argument, Help help) {
         String label = help.parameterLabelRenderer()
                 .renderParameterLabel(argument, Help.Ansi.OFF, List.of())
                 .plainString();
@@ -130,19 +152,19 @@ class CommandsPageTest {
                 ? String.join("`, `", option.names()) + label.replaceFirst("^(\\[?)=", " $1")
                 : label;
         String required = argument.isOption() && argument.required() && argument.group() == null ? " Required." : "";
-        appendRow("`" + usage.replace("|", "\\|") + "`", toMarkdown(argument.description()) + required);
+        return row("`" + usage.replace("|", "\\|") + "`", toMarkdown(argument.description()) + required);
     }
 
     private void appendExitStatuses(List<String> statuses) {
         page.append("\n| exit status | meaning |\n|---|---|\n");
         for (String status : statuses) {
             String[] parts = status.split(":", 2);
-            appendRow(parts[0], toMarkdown(parts[1]));
+            page.append(row(parts[0], toMarkdown(parts[1])));
         }
     }
 
-    private void appendRow(String name, String meaning) {
-        page.append("| ").append(name).append(" | ").append(meaning).append(" |\n");
+    private static String row(String name, String meaning) {
+        return "| " + name + " | " + meaning + " |\n";
     }
 
     /** Joins the lines of a help text, and formats flags, variables, URLs and lines with an example as code. */

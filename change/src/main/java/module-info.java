@@ -8,7 +8,12 @@ module dev.freno.change {
 
     exports dev.freno.change;
     exports dev.freno.change.checkpoint;
+    exports dev.freno.change.dryrun;
+    exports dev.freno.change.guard;
     exports dev.freno.change.plan;
     exports dev.freno.change.script;
+    exports dev.freno.change.session;
     exports dev.freno.change.sql;
+    exports dev.freno.change.table;
+    exports dev.freno.change.task;
 }

@@ -3,7 +3,7 @@ package dev.freno.demo;
 import dev.freno.bench.Bench;
 import dev.freno.bench.FrenoNodeProcess;
 import dev.freno.bench.StoresConfigJson;
-import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.cli.change.ChangeRun;
 import dev.freno.cli.change.ChangeSettings;
 import dev.freno.cli.terminal.Colour;

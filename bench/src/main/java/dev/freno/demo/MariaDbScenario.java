@@ -1,6 +1,6 @@
 package dev.freno.demo;
 
-import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.lab.MariaDbCluster;

@@ -8,19 +8,26 @@ import dev.freno.change.checkpoint.JobPosition;
 import dev.freno.change.checkpoint.KeyListMetadata;
 import dev.freno.change.checkpoint.TableCheckpointStore;
 import dev.freno.change.chunk.ChunkSize;
-import dev.freno.change.chunk.RepeatChunkException;
+import dev.freno.change.chunk.SlowChunks;
 import dev.freno.change.chunk.TableReloadDetector;
+import dev.freno.change.chunk.write.RepeatChunkException;
+import dev.freno.change.dryrun.DryRun;
+import dev.freno.change.dryrun.DryRunResult;
+import dev.freno.change.guard.GuardedPlan;
+import dev.freno.change.guard.PlannedJob;
+import dev.freno.change.guard.SchemaGuard;
+import dev.freno.change.guard.TriggerConfirmation;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.JobFlags;
 import dev.freno.change.plan.JobKind;
-import dev.freno.change.sql.ChunkRows;
-import dev.freno.change.sql.JobConnectionFactory;
-import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.TableRowCount;
-import dev.freno.change.sql.TransactionRunner;
+import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.TableRowCount;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.JobFlags;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -504,7 +511,10 @@ public final class ChangeJob implements AutoCloseable {
      */
     public DryRunResult dryRun() throws SQLException {
         try {
-            return DryRun.tryJob(transactions, connectAndPlan(), options, trialSize, slowChunks);
+            PlannedJob job = connectAndPlan();
+            String refusalIfStillMatching =
+                    CheckpointSetup.forDryRun(transactions, job.plan(), options).refusalIfStillMatching();
+            return DryRun.tryJob(transactions, job, refusalIfStillMatching, trialSize, slowChunks);
         } finally {
             close();
         }

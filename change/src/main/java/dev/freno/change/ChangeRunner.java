@@ -1,8 +1,8 @@
 package dev.freno.change;
 
 import dev.freno.change.StepResult.RestartBehavior;
+import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.TransactionRunner;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.freno.change;
 
+import dev.freno.change.catalog.Catalog;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.PostgreSqlDialect;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.PostgreSqlDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;

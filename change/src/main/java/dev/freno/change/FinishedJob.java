@@ -2,11 +2,11 @@ package dev.freno.change;
 
 import dev.freno.change.checkpoint.CheckpointStore.SavedCheckpoint;
 import dev.freno.change.checkpoint.TableCheckpointStore;
-import dev.freno.change.sql.JobConnectionFactory;
-import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.TransactionRunner;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package dev.freno.change;
 
 import dev.freno.change.checkpoint.PostponedRows;
-import dev.freno.change.sql.LockHolders;
-import dev.freno.change.sql.RowKey;
-import dev.freno.change.sql.TableKey;
-import dev.freno.change.sql.TransactionRunner;
+import dev.freno.change.session.LockHolders;
+import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.table.RowKey;
+import dev.freno.change.table.TableKey;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;

@@ -1,20 +1,20 @@
 package dev.freno.change;
 
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.TableId;
 import dev.freno.change.checkpoint.Checkpoint;
 import dev.freno.change.checkpoint.CheckpointStore;
 import dev.freno.change.checkpoint.CheckpointStore.SavedCheckpoint;
 import dev.freno.change.checkpoint.JobPosition;
 import dev.freno.change.checkpoint.KeyListMetadata;
-import dev.freno.change.chunk.KeyListChunker;
 import dev.freno.change.chunk.TableReloadDetector;
+import dev.freno.change.chunk.find.KeyListChunker;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.JobStoppedException;
-import dev.freno.change.sql.RowKey;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.TableId;
-import dev.freno.change.sql.TableKey;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.RowKey;
+import dev.freno.change.table.TableKey;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

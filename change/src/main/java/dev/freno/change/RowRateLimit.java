@@ -1,7 +1,7 @@
 package dev.freno.change;
 
-import dev.freno.change.sql.TableRowCount;
-import dev.freno.change.sql.TableRowCount.Action;
+import dev.freno.change.table.TableRowCount;
+import dev.freno.change.table.TableRowCount.Action;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntUnaryOperator;

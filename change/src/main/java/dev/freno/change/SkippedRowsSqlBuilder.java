@@ -4,9 +4,10 @@ import dev.freno.change.checkpoint.CheckpointStore;
 import dev.freno.change.checkpoint.KeyListMetadata;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
-import dev.freno.change.sql.ChunkRows;
-import dev.freno.change.sql.RowKey;
-import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer;
+import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.RowKey;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -37,8 +38,8 @@ final class SkippedRowsSqlBuilder {
         for (int first = 0; first < keys.size(); first += KEYS_PER_STATEMENT) {
             ChunkRows rows =
                     new ChunkRows.ByKeys(keys.subList(first, Math.min(keys.size(), first + KEYS_PER_STATEMENT)));
-            String condition =
-                    plan.key().of(matching.alias()).chunkCondition(rows).inlineParametersAsLiterals(connection);
+            String condition = SqlTokenizer.of(connection)
+                    .inlineParametersAsLiterals(plan.key().of(matching.alias()).chunkCondition(rows));
             for (SqlTemplate statement : matching.statementsWithoutCondition()) {
                 statements.add(statement.replacePlaceholders(alias -> condition));
             }

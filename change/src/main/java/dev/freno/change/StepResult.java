@@ -1,7 +1,7 @@
 package dev.freno.change;
 
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.table.TableRowCount;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.freno.change;
 
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.TableKey;
+import dev.freno.change.table.TableKey;
 import java.sql.Connection;
 import java.sql.SQLException;
 

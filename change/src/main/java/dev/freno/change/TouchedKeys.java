@@ -1,8 +1,8 @@
 package dev.freno.change;
 
-import dev.freno.change.sql.ChunkRows;
-import dev.freno.change.sql.RowKey;
-import dev.freno.change.sql.TableKey;
+import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.RowKey;
+import dev.freno.change.table.TableKey;
 import java.math.BigInteger;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -4,9 +4,9 @@
  * {@link dev.freno.change.ChangeJob}.
  *
  * <pre>
- * statement ─► sql/ ─────► plan/ ──────────► chunk/ ─────────► checkpoint/
+ * statement ─► syntax/ ──► plan/ ──────────► chunk/ ─────────► checkpoint/
  *              tokens,     what is read and   chunkers, size,   the table
- *              dialects    changed; refusals  one transaction   freno_jobs
+ *              tree        changed; refusals  one transaction   freno_jobs
  * </pre>
  *
  * <p>Each chunk of a purge is one transaction, which also updates the job's checkpoint:

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.TableRowCount;
-import dev.freno.change.sql.TableRowCount.Action;
+import dev.freno.change.table.TableRowCount;
+import dev.freno.change.table.TableRowCount.Action;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.lab.Eventually;
 import java.sql.Connection;
 import java.sql.SQLException;

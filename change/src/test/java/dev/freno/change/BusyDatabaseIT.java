@@ -6,15 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.freno.change.chunk.ChunkWriter;
-import dev.freno.change.chunk.StatementChunkWriter;
+import dev.freno.change.chunk.write.ChunkWriter;
+import dev.freno.change.chunk.write.StatementChunkWriter;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.sql.ChunkRows;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.JobConnectionFactory;
-import dev.freno.change.sql.RowKey;
+import dev.freno.change.plan.planner.JobPlanner;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.RowKey;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.StandaloneServer;
 import java.lang.reflect.Proxy;
@@ -101,7 +102,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 .toList();
         try (Connection connection = connect()) {
             ChangeTask task = new ChangeTask.Statements(null, List.of(verb + " FROM links WHERE {chunk}"));
-            ChangePlan plan = ChangePlan.of(connection, Dialect.of(connection), task);
+            ChangePlan plan = JobPlanner.plan(connection, Dialect.of(connection), task);
             Sql.execute(connection, "/*M! SET max_statement_time = 0.1 */");
             ChunkWriter.Request chunk = new ChunkWriter.Request(new ChunkRows.ByKeys(keys), 1_000, 1_000, null);
 

@@ -3,9 +3,9 @@ package dev.freno.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.task.ChangeTask;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.freno.change.chunk.MatchingKeys;
+import dev.freno.change.chunk.find.MatchingKeys;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.ParsedJob;
+import dev.freno.change.plan.planner.JobPlanner;
 import dev.freno.change.script.Script;
-import dev.freno.change.sql.JobConnectionFactory;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.TransactionRunner;
+import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.ParsedJob;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -303,12 +304,12 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
         TransactionRunner transactions = new TransactionRunner(this::connect);
         transactions.connect();
         try {
-            ChangePlan plan = ChangePlan.of(
+            ChangePlan plan = JobPlanner.plan(
                     transactions.connection(),
                     transactions.dialect(),
                     new ChangeTask.Delete("counters", FIRST_300, null));
             ChangeTask advised = new ChangeTask.Delete("counters", "id IN (SELECT n FROM numbers)", null);
-            assertThat(ChangePlan.of(transactions.connection(), transactions.dialect(), advised)
+            assertThat(JobPlanner.plan(transactions.connection(), transactions.dialect(), advised)
                             .reasonToCollectKeysFirst())
                     .isEmpty();
 

@@ -5,9 +5,9 @@ import static dev.freno.change.ConcurrentWritesFixture.runToEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.sql.JobConnectionFactory;
-import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.table.TableRowCount;
+import dev.freno.change.task.ChangeTask;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.freno.change;
 
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.PostgresServer;

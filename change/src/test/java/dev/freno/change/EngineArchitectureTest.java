@@ -1,6 +1,7 @@
 package dev.freno.change;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -44,6 +45,11 @@ class EngineArchitectureTest {
     }
 
     @Test
+    void packagesHaveNoCycles() {
+        slices().matching("dev.freno.(**)").should().beFreeOfCycles().check(ENGINE);
+    }
+
+    @Test
     void statementIsOnlyParsedByTheValueThatKeepsItsTree() {
         assertThat(findCallers("syntax.SqlParser", "parse")).containsExactly("SqlTemplate");
     }
@@ -60,17 +66,17 @@ class EngineArchitectureTest {
     @Test
     void everyPlanHasPassedTheChecks() {
         assertThat(findCallers("plan.ChangePlan", "<init>")).containsExactly("JobPlanner");
-        assertThat(findCallers("plan.JobChecks", "checkJob")).containsExactly("JobPlanner");
+        assertThat(findCallers("plan.check.JobChecks", "checkJob")).containsExactly("JobPlanner");
     }
 
     /** A check that is called where one form of a job is read is missing from the other forms. */
     @Test
     void eachCheckOfAJobIsPartOfTheOneList() {
         Set<JavaClass> checks = ENGINE.stream()
-                .filter(type -> type.getPackageName().equals(ROOT + ".plan")
+                .filter(type -> type.getPackageName().startsWith(ROOT + ".plan")
                         && type.getSimpleName().matches(".*Checks?"))
                 .collect(Collectors.toSet());
-        Set<JavaClass> reached = new HashSet<>(Set.of(ENGINE.get(ROOT + ".plan.JobChecks")));
+        Set<JavaClass> reached = new HashSet<>(Set.of(ENGINE.get(ROOT + ".plan.check.JobChecks")));
         for (int known = 0; known < reached.size(); ) {
             known = reached.size();
             for (JavaClass check : List.copyOf(reached)) {
@@ -109,12 +115,12 @@ class EngineArchitectureTest {
     @Test
     void textsOfEarlierReleasesAreOnlyUsedToRecogniseACheckpoint() {
         assertThat(findCallers("checkpoint.OldJobTexts", "matches")).containsExactly("JobText");
-        assertThat(findCallers("plan.ParsedJob$UserText", "input")).containsExactly("OldJobTexts");
+        assertThat(findCallers("task.ParsedJob$UserText", "input")).containsExactly("OldJobTexts");
     }
 
     @Test
     void comparisonsOfTokensOutsideOfTheParserDoNotGrow() {
-        assertThat(findCalls(ENGINE.get(ROOT + ".sql.SqlTemplate"), "tokenEquals")
+        assertThat(findCalls(ENGINE.get(ROOT + ".syntax.SqlTemplate"), "tokenEquals")
                         .filter(call -> !call.getOriginOwner().getPackageName().equals(ROOT + ".syntax"))
                         .count())
                 .isLessThanOrEqualTo(MAX_TOKEN_COMPARISONS);

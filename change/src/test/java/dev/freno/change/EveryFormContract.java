@@ -3,10 +3,10 @@ package dev.freno.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.script.Script;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.task.ChangeTask;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -151,7 +151,7 @@ interface EveryFormContract {
                         .enable("jdk.MethodTrace")
                         .with(
                                 "filter",
-                                "dev.freno.change.syntax.SqlParser::expectEnd;dev.freno.change.plan.JobPlanner::plan")
+                                "dev.freno.change.syntax.SqlParser::expectEnd;dev.freno.change.plan.planner.JobPlanner::plan")
                         .withoutStackTrace();
                 recording.start();
                 Script.Job checked =

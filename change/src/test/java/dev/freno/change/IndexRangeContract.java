@@ -4,7 +4,7 @@ import static dev.freno.change.ConcurrentWritesFixture.runOneChunk;
 import static dev.freno.change.ConcurrentWritesFixture.runToEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.task.ChangeTask;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,7 +2,7 @@ package dev.freno.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.task.ChangeTask;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 

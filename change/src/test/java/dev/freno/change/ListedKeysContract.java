@@ -2,10 +2,10 @@ package dev.freno.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.ListedKeys;
-import dev.freno.change.sql.Dialect;
+import dev.freno.change.plan.planner.JobPlanner;
+import dev.freno.change.plan.planner.ListedKeys;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.task.ChangeTask;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -76,7 +76,7 @@ interface ListedKeysContract {
     private boolean dropsList(String condition) throws SQLException {
         try (Connection connection = database().connect()) {
             ChangeTask task = new ChangeTask.Delete("accounts", condition.replace("…", EVEN_NUMBERS), null);
-            return ListedKeys.planWithoutList(ChangePlan.of(connection, Dialect.of(connection), task)) != null;
+            return ListedKeys.planWithoutList(JobPlanner.plan(connection, Dialect.of(connection), task)) != null;
         }
     }
 

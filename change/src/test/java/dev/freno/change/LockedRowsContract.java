@@ -2,9 +2,10 @@ package dev.freno.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.dryrun.DryRunResult;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.task.ChangeTask;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.freno.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.task.ChangeTask;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,10 +3,10 @@ package dev.freno.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.sql.JobConnectionFactory;
-import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.lab.Eventually;
 import java.sql.Connection;
 import java.sql.SQLException;

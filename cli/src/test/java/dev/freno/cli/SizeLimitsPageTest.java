@@ -24,7 +24,7 @@ class SizeLimitsPageTest {
             | size of a script | {change.script.ScriptLimits#MAX_MEBIBYTES} MiB |
             | statements in a script | {change.script.ScriptLimits#MAX_STATEMENTS} |
             | words and symbols in one statement, not counting the constants of `IN (…)` | {change.script.ScriptLimits#MAX_TOKENS_OF_STATEMENT} |
-            | nested parentheses | {change.sql.SqlTokenizer#MAX_DEPTH_OF_INPUT} |
+            | nested parentheses | {change.syntax.SqlTokenizer#MAX_DEPTH_OF_INPUT} |
             | nested queries | {change.syntax.QueryParser#MAX_NESTED_QUERIES} |
             | nested joins | {change.syntax.FromParser#MAX_NESTED_JOINS} |
 
@@ -34,10 +34,10 @@ class SizeLimitsPageTest {
 
             | what is limited | limit | when the limit is exceeded |
             |---|---|---|
-            | rows that match a condition which needs a key list, because it reads data that the job changes | {change.chunk.MatchingKeys#MAX_ROWS}, whose keys must fit into {change.chunk.MatchingKeys#MAX_HEAP_FRACTION:percent} of Java's heap | the job is refused. Write the keys into a table, and use `id IN (SELECT id FROM that_table)` |
-            | rows of a table without a key and without a suitable index (MySQL and MariaDB) | {change.plan.KeylessTableCheck#MAX_ROWS_WITHOUT_INDEX} | the job is refused. Add a key or an index |
-            | estimated rows per index value, for a move from a table without a key (MySQL and MariaDB) | {change.plan.KeylessTableCheck#MAX_ROWS_PER_INDEX_VALUE} | the index does not count as suitable |
-            | rows with the same index value, for an `INSERT … SELECT` from a table without a key | {change.keyless.KeylessCopyChunker#MAX_ROWS_PER_INDEX_VALUE} | freno needs another index, or refuses the job |
+            | rows that match a condition which needs a key list, because it reads data that the job changes | {change.chunk.find.MatchingKeys#MAX_ROWS}, whose keys must fit into {change.chunk.find.MatchingKeys#MAX_HEAP_FRACTION:percent} of Java's heap | the job is refused. Write the keys into a table, and use `id IN (SELECT id FROM that_table)` |
+            | rows of a table without a key and without a suitable index (MySQL and MariaDB) | {change.plan.check.KeylessTableCheck#MAX_ROWS_WITHOUT_INDEX} | the job is refused. Add a key or an index |
+            | estimated rows per index value, for a move from a table without a key (MySQL and MariaDB) | {change.plan.check.KeylessTableCheck#MAX_ROWS_PER_INDEX_VALUE} | the index does not count as suitable |
+            | rows with the same index value, for an `INSERT … SELECT` from a table without a key | {change.chunk.keyless.KeylessCopyChunker#MAX_ROWS_PER_INDEX_VALUE} | freno needs another index, or refuses the job |
 
             ## Chunks, timeouts and retries of a job
 

@@ -1,6 +1,6 @@
 package dev.freno.change.checkpoint;
 
-import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.table.TableRowCount;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package dev.freno.change.checkpoint;
 
 import dev.freno.change.checkpoint.Checkpoint.State;
 import dev.freno.change.checkpoint.CheckpointFormat.Row;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.TransactionRunner;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,8 +1,8 @@
 package dev.freno.change.checkpoint;
 
 import dev.freno.change.checkpoint.Checkpoint.State;
-import dev.freno.change.sql.RowKey;
-import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.table.RowKey;
+import dev.freno.change.table.TableRowCount;
 import java.math.BigInteger;
 import java.net.URLDecoder;
 import java.net.URLEncoder;

@@ -1,6 +1,6 @@
 package dev.freno.change.checkpoint;
 
-import dev.freno.change.plan.ParsedJob;
+import dev.freno.change.task.ParsedJob;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,9 +1,9 @@
 package dev.freno.change.checkpoint;
 
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.PostgreSqlDialect;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.PostgreSqlDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientException;

@@ -1,8 +1,8 @@
 package dev.freno.change.checkpoint;
 
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.ParsedJob;
-import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.ParsedJob;
 
 /**
  * Recognises the checkpoints of releases 1.1 to 1.4, only to resume them. Those releases stored the statements that they

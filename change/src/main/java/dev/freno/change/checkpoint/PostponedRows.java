@@ -1,6 +1,6 @@
 package dev.freno.change.checkpoint;
 
-import dev.freno.change.sql.RowKey;
+import dev.freno.change.table.RowKey;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

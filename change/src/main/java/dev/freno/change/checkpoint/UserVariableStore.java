@@ -1,10 +1,10 @@
 package dev.freno.change.checkpoint;
 
-import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.table.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -11,7 +11,7 @@ public final class ChunkSize {
     private static final double GUESSED_NANOS_PER_CHANGE = 40_000;
 
     /**
-     * The maximum number of keys that an {@link IndexChunker} fetches with one query and holds in memory, before it
+     * The maximum number of keys that an {@code IndexChunker} fetches with one query and holds in memory, before it
      * splits those keys into chunks.
      */
     private static final int PAGE_ROWS = 50_000;
@@ -66,7 +66,7 @@ public final class ChunkSize {
         return fixedRows > 0 ? fixedRows : rows;
     }
 
-    /** Returns the number of keys that an {@link IndexChunker} reads per page. */
+    /** Returns the number of keys that an {@code IndexChunker} reads per page. */
     public int keysPerIndexRead() {
         return fixedRows > 0 ? FIXED_CHUNKS_PER_PAGE * fixedRows : PAGE_ROWS;
     }

@@ -1,16 +1,16 @@
 package dev.freno.change.chunk;
 
+import dev.freno.change.catalog.Catalog;
 import dev.freno.change.checkpoint.TableSample;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
-import dev.freno.change.plan.ListedKeys;
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.ChunkRows;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.RowKey;
+import dev.freno.change.plan.planner.ListedKeys;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
-import dev.freno.change.sql.TableKey;
+import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.RowKey;
+import dev.freno.change.table.TableKey;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,5 +1,7 @@
 /**
  * Decides which rows belong to a job's next chunk, and changes those rows in one transaction.
+ * {@code ChunkStrategy} pairs a chunker from {@code find} with a writer from {@code write}, or takes both from
+ * {@code keyless}. {@code ChunkSize} decides how many rows a chunk has.
  *
  * <p>A chunker only selects candidate rows, such as a range of the primary key. The user's condition is tested in the
  * transaction that changes the rows:

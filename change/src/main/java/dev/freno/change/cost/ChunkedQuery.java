@@ -1,15 +1,15 @@
 package dev.freno.change.cost;
 
 import dev.freno.change.cost.TableDefinitions.Definition;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource.Factor;
 import dev.freno.change.syntax.TableSource.Table;
 import dev.freno.change.syntax.With;
+import dev.freno.change.table.TableKey;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.freno.change.cost;
 
 import dev.freno.change.cost.Scope.Reference;
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Expression.Call;
 import dev.freno.change.syntax.Name;
@@ -10,6 +9,7 @@ import dev.freno.change.syntax.QueryBody;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource.Factor;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.freno.change.cost;
 
+import dev.freno.change.catalog.TableId;
 import dev.freno.change.cost.Scope.Link;
 import dev.freno.change.cost.Scope.Origin;
 import dev.freno.change.cost.TableDefinitions.Column;
 import dev.freno.change.cost.TableDefinitions.Definition;
-import dev.freno.change.sql.TableId;
 import dev.freno.change.syntax.TableSource.Derived;
 import dev.freno.change.syntax.TableSource.Factor;
 import dev.freno.change.syntax.TableSource.Table;

@@ -1,8 +1,8 @@
 package dev.freno.change.cost;
 
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Conjuncts;
 import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package dev.freno.change.cost;
 
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -2,7 +2,6 @@ package dev.freno.change.cost;
 
 import dev.freno.change.cost.TableDefinitions.Column;
 import dev.freno.change.cost.TableDefinitions.Definition;
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Expression.Call;
 import dev.freno.change.syntax.Name;
@@ -13,6 +12,7 @@ import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.TableSource.Derived;
 import dev.freno.change.syntax.TableSource.Factor;

@@ -1,13 +1,13 @@
 package dev.freno.change.cost;
 
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.Index;
-import dev.freno.change.sql.PostgreSqlDialect;
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.TableId;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.TableId;
-import dev.freno.change.sql.TableKey;
-import dev.freno.change.sql.UniqueKeyFinder;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.Index;
+import dev.freno.change.table.PostgreSqlDialect;
+import dev.freno.change.table.TableKey;
+import dev.freno.change.table.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

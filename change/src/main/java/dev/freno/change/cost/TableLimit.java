@@ -1,12 +1,12 @@
 package dev.freno.change.cost;
 
 import dev.freno.change.cost.TableDefinitions.Column;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource.Table;
+import dev.freno.change.table.TableKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.freno.change.family;
 
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.ForeignKey;
-import dev.freno.change.sql.ForeignKey.ReferentialAction;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.ForeignKey;
+import dev.freno.change.catalog.ForeignKey.ReferentialAction;
+import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.TransactionRunner;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;

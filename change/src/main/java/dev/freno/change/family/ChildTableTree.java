@@ -1,16 +1,16 @@
 package dev.freno.change.family;
 
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.ForeignKey;
-import dev.freno.change.sql.Index;
-import dev.freno.change.sql.PostgreSqlDialect;
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.ForeignKey;
+import dev.freno.change.catalog.Routine;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
-import dev.freno.change.sql.Routine;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.SqlTokenizer;
-import dev.freno.change.sql.TableKey.Column;
+import dev.freno.change.syntax.SqlTokenizer;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.Index;
+import dev.freno.change.table.PostgreSqlDialect;
+import dev.freno.change.table.TableKey.Column;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package dev.freno.change.family;
 
 import dev.freno.change.family.ChildTableTree.ChildReference;
-import dev.freno.change.sql.ChunkRows;
-import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.JobStoppedException;
-import dev.freno.change.sql.PostgreSqlDialect;
-import dev.freno.change.sql.RowKey;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.TableKey;
-import dev.freno.change.sql.TableKey.Column;
+import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.PostgreSqlDialect;
+import dev.freno.change.table.RowKey;
+import dev.freno.change.table.TableKey;
+import dev.freno.change.table.TableKey.Column;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,8 +1,8 @@
 package dev.freno.change.family;
 
 import dev.freno.change.sql.RefusedException;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.SqlTokenizer;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;

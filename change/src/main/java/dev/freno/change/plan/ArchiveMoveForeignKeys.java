@@ -1,6 +1,6 @@
 package dev.freno.change.plan;
 
-import dev.freno.change.sql.ForeignKey;
+import dev.freno.change.catalog.ForeignKey;
 import java.util.List;
 
 /**

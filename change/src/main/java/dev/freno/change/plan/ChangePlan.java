@@ -1,12 +1,16 @@
 package dev.freno.change.plan;
 
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Catalog.TriggerEvent;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.TableId;
-import dev.freno.change.sql.TableKey;
-import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.Catalog.TriggerEvent;
+import dev.freno.change.catalog.TableId;
+import dev.freno.change.plan.effects.Names;
+import dev.freno.change.plan.effects.SqlCode;
+import dev.freno.change.plan.effects.WriteFinder;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.TableKey;
+import dev.freno.change.table.TableRowCount;
+import dev.freno.change.task.ParsedJob;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -79,20 +83,6 @@ public record ChangePlan(
         public boolean keepsOnlyTombstonesOrSums() {
             return copiesAndDeletes && !movesRows;
         }
-    }
-
-    /** Builds the plan for a job without flags. */
-    public static ChangePlan of(Connection connection, Dialect dialect, ChangeTask task) throws SQLException {
-        return of(connection, dialect, task, JobFlags.NONE);
-    }
-
-    /**
-     * Checks a job and builds its plan, using the database's catalog and {@code EXPLAIN}. Changes no row.
-     * @throws RefusedException if the job cannot be done in chunks
-     */
-    public static ChangePlan of(Connection connection, Dialect dialect, ChangeTask task, JobFlags flags)
-            throws SQLException {
-        return JobPlanner.plan(connection, dialect, task.parse(connection), flags);
     }
 
     /** Describes the rows to change; null if the statements have no single condition, as in an {@code UPDATE} with a join. */

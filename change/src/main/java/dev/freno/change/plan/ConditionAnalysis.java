@@ -31,11 +31,11 @@ public record ConditionAnalysis(
     public record ChecksummedTable(String name, List<String> columns) {}
 
     /** Returns this analysis with a reason for a key list, unless it has one already. */
-    ConditionAnalysis withKeyListFor(String reason) {
+    public ConditionAnalysis withKeyListFor(String reason) {
         return with(keyListReason.isEmpty() ? reason : keyListReason, keyListOrder);
     }
 
-    ConditionAnalysis withKeyListOrder(String order) {
+    public ConditionAnalysis withKeyListOrder(String order) {
         return with(keyListReason, order);
     }
 

@@ -1,8 +1,14 @@
 package dev.freno.change.plan;
 
-import dev.freno.change.sql.Catalog.TriggerEvent;
-import dev.freno.change.sql.Routine;
-import dev.freno.change.sql.SqlTokenizer;
+import dev.freno.change.catalog.Catalog.TriggerEvent;
+import dev.freno.change.catalog.Routine;
+import dev.freno.change.plan.effects.ExpressionEffects;
+import dev.freno.change.plan.effects.JobEffects;
+import dev.freno.change.plan.effects.Names;
+import dev.freno.change.plan.effects.Read;
+import dev.freno.change.plan.effects.Write;
+import dev.freno.change.syntax.SqlTokenizer;
+import dev.freno.change.task.ParsedJob;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +41,8 @@ public record FiredTriggers(
     /** The sentence with which a refusal or a rollback ends if {@code --allow-triggers} lifts it. */
     public static final String WAY_OUT = "To accept what the triggers do, chunk by chunk, add --allow-triggers";
 
-    static FiredTriggers of(Job job, JobEffects effects, List<UnseenWrites.Counter> counters) throws SQLException {
+    public static FiredTriggers of(Job job, JobEffects effects, List<UnseenWrites.Counter> counters)
+            throws SQLException {
         Planning planning = job.planning();
         SqlTokenizer syntax = job.lastStatement().scopes.sql.syntax;
         boolean mayReadTables = false;

@@ -1,5 +1,8 @@
 package dev.freno.change.plan;
 
+import dev.freno.change.plan.effects.ChunkedStatement;
+import dev.freno.change.plan.effects.JobEffects;
+import dev.freno.change.task.ParsedJob;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param change the {@code DELETE} or {@code UPDATE}; null for {@link Kind#STATEMENTS}
  * @param copy null unless the job is a {@link Kind#MOVE}
  */
-record Job(
+public record Job(
         Planning planning,
         ParsedJob parsed,
         Kind kind,
@@ -25,7 +28,7 @@ record Job(
         @Nullable Copy copy,
         ChangePlan.Copying copying) {
     /** What a job does; see {@link JobKind}, which adds what the chunks of each kind need. */
-    enum Kind {
+    public enum Kind {
         DELETE,
         UPDATE,
         MOVE,
@@ -33,18 +36,18 @@ record Job(
     }
 
     /** The {@code INSERT … SELECT} of a move: the text before its {@code WHERE}, and the text after its condition. */
-    record Copy(String head, String tail) {
-        String withWhere(String where) {
+    public record Copy(String head, String tail) {
+        public String withWhere(String where) {
             return head + " WHERE " + where + tail;
         }
     }
 
-    ChunkedStatement lastStatement() {
+    public ChunkedStatement lastStatement() {
         return statements.get(statements.size() - 1);
     }
 
     /** Returns the {@link #change} of a job that has a single condition. */
-    SingleTableChange requireChange() {
+    public SingleTableChange requireChange() {
         return Objects.requireNonNull(change, "the job has a single condition");
     }
 }

@@ -1,9 +1,9 @@
 package dev.freno.change.plan;
 
+import dev.freno.change.catalog.ForeignKey;
 import dev.freno.change.family.ChildTableTree;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
-import dev.freno.change.sql.ForeignKey;
-import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.SqlTemplate;
 import java.util.List;
 
 /**

@@ -1,21 +1,25 @@
 package dev.freno.change.plan;
 
-import dev.freno.change.plan.ChunkedStatement.ChunkedTable;
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.Index;
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.TableId;
+import dev.freno.change.plan.effects.ChunkedStatement;
+import dev.freno.change.plan.effects.ChunkedStatement.ChunkedTable;
+import dev.freno.change.plan.effects.Names;
 import dev.freno.change.sql.RefusedException;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.TableId;
-import dev.freno.change.sql.TableKey;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.Index;
+import dev.freno.change.table.TableKey;
+import dev.freno.change.task.JobFlags;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
 /** What all steps in the planning of one job share: the session, its catalog, the table that is split into chunks, and the flags. */
-record Planning(
+public record Planning(
         Connection connection, Dialect dialect, Catalog catalog, TableKey key, ChunkedTable table, JobFlags flags) {
-    static Planning of(Connection connection, Dialect dialect, TableKey key, JobFlags flags) throws SQLException {
+    public static Planning of(Connection connection, Dialect dialect, TableKey key, JobFlags flags)
+            throws SQLException {
         Catalog catalog = Catalog.of(connection, dialect);
         List<String> keyColumns = key.isUnique()
                 ? key.columnNames().stream().map(Names::normalize).toList()
@@ -45,7 +49,7 @@ record Planning(
         }
     }
 
-    ChunkedStatement resolve(SqlTemplate statement) throws SQLException {
+    public ChunkedStatement resolve(SqlTemplate statement) throws SQLException {
         return new ChunkedStatement(catalog, table, statement);
     }
 }

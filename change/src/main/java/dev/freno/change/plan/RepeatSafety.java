@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record RepeatSafety(
         Level level, String guardCondition, @Nullable DoneMark doneMark) {
-    RepeatSafety(Level level, String guardCondition) {
+    public RepeatSafety(Level level, String guardCondition) {
         this(level, guardCondition, null);
     }
 

@@ -1,10 +1,10 @@
 package dev.freno.change.plan;
 
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.TableKey;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.table.TableKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param alias the prefix of the {@code {chunk}}, such as {@code o.}; can be empty
  * @param where the condition without the {@code {chunk}}, escaped for the JDBC driver
  */
-record SingleTableChange(String statementHead, String from, String alias, String where) {
+public record SingleTableChange(String statementHead, String from, String alias, String where) {
     private static final String[] UNSUPPORTED_CLAUSES = {"ORDER", "LIMIT", "RETURNING", "ONLY", "PARTITION"};
 
     /**
@@ -27,7 +27,7 @@ record SingleTableChange(String statementHead, String from, String alias, String
      *
      * @return null for other statements, such as an {@code UPDATE} with a join
      */
-    static @Nullable SingleTableChange of(SqlTemplate statement, TableKey key) {
+    public static @Nullable SingleTableChange of(SqlTemplate statement, TableKey key) {
         if (!(statement.tree() instanceof RowChange change) || change.with() != null) {
             return null;
         }
@@ -54,7 +54,7 @@ record SingleTableChange(String statementHead, String from, String alias, String
     }
 
     /** Splits a statement without an alias, a join or {@code {chunk}}, and gives its table the quoted name. */
-    static SingleTableChange ofSimpleStatement(SqlTemplate statement, String table) {
+    public static SingleTableChange ofSimpleStatement(SqlTemplate statement, String table) {
         RowChange change = (RowChange) statement.tree();
         String head = change instanceof SqlStatement.Update update
                 ? "UPDATE " + table + " SET " + update.assignmentsText()
@@ -62,15 +62,15 @@ record SingleTableChange(String statementHead, String from, String alias, String
         return new SingleTableChange(head, table, "", change.whereText());
     }
 
-    String chunkPlaceholder() {
+    public String chunkPlaceholder() {
         return alias + SqlTemplate.CHUNK;
     }
 
-    String limitToChunk(String condition) {
+    public String limitToChunk(String condition) {
         return "(" + condition + ") AND " + chunkPlaceholder();
     }
 
-    String withWhere(String condition) {
+    public String withWhere(String condition) {
         return statementHead + " WHERE " + condition;
     }
 }

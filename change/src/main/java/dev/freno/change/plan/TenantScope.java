@@ -1,10 +1,12 @@
 package dev.freno.change.plan;
 
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.PostgreSqlDialect;
-import dev.freno.change.sql.Routine;
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.Routine;
+import dev.freno.change.plan.effects.Names;
+import dev.freno.change.plan.effects.SqlCode;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.PostgreSqlDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;

@@ -1,7 +1,12 @@
 package dev.freno.change.plan;
 
-import dev.freno.change.sql.Catalog.TriggerEvent;
-import dev.freno.change.sql.TableId;
+import dev.freno.change.catalog.Catalog.TriggerEvent;
+import dev.freno.change.catalog.TableId;
+import dev.freno.change.plan.effects.ChunkedStatement;
+import dev.freno.change.plan.effects.JobEffects;
+import dev.freno.change.plan.effects.Read;
+import dev.freno.change.plan.effects.Scopes;
+import dev.freno.change.plan.effects.Write;
 import dev.freno.change.syntax.SqlStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -33,7 +38,7 @@ public final class UnseenWrites {
     private final List<Counter> counters = new ArrayList<>();
     private boolean hasUncountedCondition;
 
-    UnseenWrites(Job job, JobEffects effects) throws SQLException {
+    public UnseenWrites(Job job, JobEffects effects) throws SQLException {
         this.job = job;
         this.known = effects.withoutUnseenWrites();
         this.unseen = effects.writes().stream().filter(Write::isUnseen).toList();
@@ -113,16 +118,16 @@ public final class UnseenWrites {
     }
 
     /** Returns the counters that confirm a job without a key list. */
-    List<Counter> counters() {
+    public List<Counter> counters() {
         return List.copyOf(counters);
     }
 
-    List<Counter> countersBesideKeyList() {
+    public List<Counter> countersBesideKeyList() {
         return counters.stream().filter(counter -> !counter.keyListHelps()).toList();
     }
 
     /** Whether a trigger could change the condition unnoticed, as on MySQL and MariaDB, which have no such counters. */
-    boolean hasUncountedCondition() {
+    public boolean hasUncountedCondition() {
         return hasUncountedCondition;
     }
 }

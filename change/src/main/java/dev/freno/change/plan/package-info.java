@@ -1,6 +1,7 @@
 /**
  * Finds out what a job reads and changes, and refuses jobs that would have another result in chunks than as one
- * statement. Nothing here changes a row.
+ * statement. Nothing here changes a row. This package has the values, and its subpackages have the steps:
+ * {@code effects}, {@code check} and {@code planner}.
  *
  * <pre>
  * statement, options,  ─► ParsedJob ──────► JobResolver ──► JobChecks ─► JobPlanner ─► ChangePlan

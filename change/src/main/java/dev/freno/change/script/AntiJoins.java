@@ -1,11 +1,11 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.ColumnEquality;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.FromItem;
 import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,7 +2,6 @@ package dev.freno.change.script;
 
 import dev.freno.change.script.StatementSafetyChecks.RefusalReason;
 import dev.freno.change.sql.RefusedException;
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.ColumnEquality;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.FromItem;
@@ -15,6 +14,7 @@ import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource.Table;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,19 +1,15 @@
 package dev.freno.change.script;
 
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.TableId;
 import dev.freno.change.cost.ChunkCostProbe;
 import dev.freno.change.cost.ReversedJoin;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.JobFlags;
-import dev.freno.change.plan.ParsedJob;
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Dialect;
+import dev.freno.change.plan.planner.JobPlanner;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.TableId;
-import dev.freno.change.sql.UniqueKeyFinder;
 import dev.freno.change.syntax.FromItem;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.RowChange;
@@ -21,7 +17,12 @@ import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlStatement.Assignment;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.UniqueKeyFinder;
+import dev.freno.change.task.JobFlags;
+import dev.freno.change.task.ParsedJob;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -348,7 +349,7 @@ final class ChunkedStatementRewriter {
         RefusedException firstRefusal = null;
         for (ParsedJob task : tasks) {
             try {
-                return chooseDirectionOfJoin(statement, ChangePlan.of(connection, dialect, task, flags));
+                return chooseDirectionOfJoin(statement, JobPlanner.plan(connection, dialect, task, flags));
             } catch (RefusedException refused) {
                 firstRefusal = firstRefusal == null ? refused : firstRefusal;
             }
@@ -364,7 +365,7 @@ final class ChunkedStatementRewriter {
         }
         for (ParsedJob reversed : ReversedJoin.findTasks(connection, statement, plan)) {
             try {
-                ChangePlan other = ChangePlan.of(connection, dialect, reversed, flags);
+                ChangePlan other = JobPlanner.plan(connection, dialect, reversed, flags);
                 if (ReversedJoin.canShareCheckpoint(plan, other)
                         && ChunkCostProbe.findWarnings(connection, other).isEmpty()) {
                     return new PlannedTask(other, List.of());

@@ -1,14 +1,14 @@
 package dev.freno.change.script;
 
-import dev.freno.change.plan.ParsedJob;
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.FromItem;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.With;
+import dev.freno.change.task.ParsedJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

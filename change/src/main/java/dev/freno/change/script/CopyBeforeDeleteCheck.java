@@ -1,16 +1,16 @@
 package dev.freno.change.script;
 
-import dev.freno.change.plan.CopiedRows;
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Dialect;
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.TableId;
+import dev.freno.change.plan.effects.CopiedRows;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.ColumnType;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.TableId;
-import dev.freno.change.sql.UniqueKeyFinder;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

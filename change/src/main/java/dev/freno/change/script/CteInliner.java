@@ -1,10 +1,9 @@
 package dev.freno.change.script;
 
-import dev.freno.change.plan.ExpressionEffects;
-import dev.freno.change.sql.Catalog;
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.plan.effects.ExpressionEffects;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Name;
 import dev.freno.change.syntax.Query;
@@ -12,6 +11,7 @@ import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource.CteReference;
 import dev.freno.change.syntax.TableSource.Table;
 import dev.freno.change.syntax.With;

@@ -1,6 +1,5 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.FromItem;
 import dev.freno.change.syntax.Node;
@@ -8,6 +7,7 @@ import dev.freno.change.syntax.QueryBody.SetOperation;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource;
 import java.util.List;
 import java.util.Set;

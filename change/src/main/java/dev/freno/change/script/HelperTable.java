@@ -1,8 +1,5 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.UniqueKeyFinder;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Name;
 import dev.freno.change.syntax.Node;
@@ -11,9 +8,12 @@ import dev.freno.change.syntax.QueryBody;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlStatement.Assignment;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.syntax.TableSource.Table;
 import dev.freno.change.syntax.With;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Node;
 import dev.freno.change.syntax.SqlStatement.Assignment;
 import dev.freno.change.syntax.SqlStatement.Update;
+import dev.freno.change.syntax.SqlTemplate;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,13 +1,13 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.SqlTokenizer;
-import dev.freno.change.sql.SqlTokenizer.Token;
-import dev.freno.change.sql.UniqueKeyFinder;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer;
+import dev.freno.change.syntax.SqlTokenizer.Token;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

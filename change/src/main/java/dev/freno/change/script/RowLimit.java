@@ -1,16 +1,16 @@
 package dev.freno.change.script;
 
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.UniqueKeyFinder;
 import dev.freno.change.syntax.FromItem;
 import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.RowSelection;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.UniqueKeyFinder;
+import dev.freno.change.task.ChangeTask;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

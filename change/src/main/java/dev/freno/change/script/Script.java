@@ -1,12 +1,12 @@
 package dev.freno.change.script;
 
-import dev.freno.change.GuardedPlan;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.JobFlags;
-import dev.freno.change.plan.ParsedJob;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.guard.GuardedPlan;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
-import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.JobFlags;
+import dev.freno.change.task.ParsedJob;
 import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.freno.change.script;
 
-import dev.freno.change.plan.JobFlags;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
-import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.task.JobFlags;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

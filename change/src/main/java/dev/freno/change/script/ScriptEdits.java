@@ -1,7 +1,7 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.SqlTokenizer;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,24 +1,25 @@
 package dev.freno.change.script;
 
-import dev.freno.change.GuardedPlan;
+import dev.freno.change.catalog.Catalog;
 import dev.freno.change.checkpoint.JobsTable;
 import dev.freno.change.cost.ChunkCostProbe;
+import dev.freno.change.guard.GuardedPlan;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.CliOptionsToSql;
-import dev.freno.change.plan.JobFlags;
-import dev.freno.change.plan.ParsedJob;
-import dev.freno.change.plan.UncopiedChildRowsException;
+import dev.freno.change.plan.check.UncopiedChildRowsException;
+import dev.freno.change.plan.planner.JobPlanner;
 import dev.freno.change.script.Script.Job;
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.SqlTokenizer;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.CliOptionsToSql;
+import dev.freno.change.task.JobFlags;
+import dev.freno.change.task.ParsedJob;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -155,7 +156,7 @@ final class ScriptPlanner {
     }
 
     private ChangePlan planParsedJob(ParsedJob job) throws SQLException {
-        return ChangePlan.of(connection(), Dialect.of(connection()), job, flags);
+        return JobPlanner.plan(connection(), Dialect.of(connection()), job, flags);
     }
 
     private void planStatements(ChangeTask.Statements input) throws SQLException {

@@ -2,7 +2,7 @@ package dev.freno.change.script;
 
 import dev.freno.change.checkpoint.UserVariableStore;
 import dev.freno.change.script.Script.Job;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import java.sql.Connection;

@@ -1,10 +1,10 @@
 package dev.freno.change.script;
 
 import dev.freno.change.sql.RefusedException;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.SqlTokenizer;
 import dev.freno.change.syntax.OptimizerHints;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.ErrorLocation;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.With;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.ErrorLocation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

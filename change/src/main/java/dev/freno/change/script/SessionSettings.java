@@ -1,11 +1,11 @@
 package dev.freno.change.script;
 
 import dev.freno.change.script.StatementSafetyChecks.RefusalReason;
-import dev.freno.change.sql.JobConnectionFactory;
-import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.RefusedException;
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

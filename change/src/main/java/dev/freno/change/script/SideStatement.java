@@ -1,14 +1,14 @@
 package dev.freno.change.script;
 
-import dev.freno.change.plan.ExpressionEffects;
-import dev.freno.change.sql.Catalog;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.plan.effects.ExpressionEffects;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Span;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.table.Dialect;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;

@@ -1,6 +1,5 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.FromItem;
 import dev.freno.change.syntax.Name;
@@ -10,6 +9,7 @@ import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.SqlTemplate;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;

@@ -1,10 +1,10 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.SqlTokenizer.Token;
 import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer.Token;
 import dev.freno.change.syntax.TableSource;
+import dev.freno.change.table.Dialect;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,13 +1,13 @@
 package dev.freno.change.script;
 
-import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.UniqueKeyFinder;
 import dev.freno.change.syntax.Expression.Call;
 import dev.freno.change.syntax.Name;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.SqlStatement.Insert;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.UniqueKeyFinder;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

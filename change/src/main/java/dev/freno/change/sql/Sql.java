@@ -29,30 +29,13 @@ public final class Sql {
     public record Condition(String sql, List<Parameter> values) {
         public static final Condition TRUE = new Condition("TRUE", List.of());
 
-        /** Returns the condition with its placeholders replaced by literals, for SQL that the user runs by hand. */
-        public String inlineParametersAsLiterals(Connection connection) throws SQLException {
-            SqlTokenizer tokenizer = SqlTokenizer.of(connection);
-            boolean hasEscapes = tokenizer.tokenize("'\\' -- '").get(0).text().length() > "'\\'".length();
-            StringBuilder text = new StringBuilder();
-            int at = 0;
-            int next = 0;
-            for (SqlTokenizer.Token token : tokenizer.tokenize(sql)) {
-                if (token.matches("?")) {
-                    text.append(sql, at, token.start())
-                            .append(values.get(next++).toLiteral(hasEscapes));
-                    at = token.end();
-                }
-            }
-            return text.append(sql.substring(at)).toString();
-        }
-
         /** Combines this condition and another condition with {@code AND}. */
         public Condition and(Condition other) {
             return joinWithOperator(" AND ", List.of(this, other));
         }
 
         /** Combines one or more conditions with {@code AND}. */
-        static Condition allOf(List<Condition> terms) {
+        public static Condition allOf(List<Condition> terms) {
             return joinWithOperator(" AND ", terms);
         }
 
@@ -72,7 +55,7 @@ public final class Sql {
 
     /** A statement parameter: its value as text, and the JDBC type (see {@link Types}) with which it is bound. */
     public record Parameter(int sqlType, String text) {
-        String toLiteral(boolean hasEscapes) {
+        public String toLiteral(boolean hasEscapes) {
             return switch (sqlType) {
                 case Types.DECIMAL -> text;
                 case Types.VARBINARY -> "X'" + text + "'";

@@ -2,6 +2,7 @@ package dev.freno.change.sql;
 
 import java.sql.SQLException;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A database error, classified by whether retrying the statement can succeed.
@@ -26,6 +27,9 @@ public record SqlFailure(Kind kind, SQLException cause) {
 
     /** The SQLSTATE of a serialization failure: another session has changed rows since the transaction began. */
     public static final String SERIALIZATION_FAILURE = "40001";
+
+    /** The line in which PostgreSQL's driver gives the number of the wrong character, beginning with 1. */
+    public static final Pattern POSITION = Pattern.compile("\\n  Position: (\\d{1,9})");
 
     private static final String LOCK_TIMEOUT = "55P03";
     private static final int LOCK_TIMEOUT_IN_MYSQL = 1205;
@@ -68,7 +72,7 @@ public record SqlFailure(Kind kind, SQLException cause) {
      */
     public String message() {
         String message = String.valueOf(cause.getMessage()).replaceFirst("\\(conn=\\d+\\) ", "");
-        return ErrorLocation.POSITION.matcher(message).replaceFirst("");
+        return POSITION.matcher(message).replaceFirst("");
     }
 
     /** Returns whether a statement has waited in vain for a lock, as opposed to a deadlock or a serialization failure. */

@@ -1,9 +1,6 @@
 /**
- * The SQL layer of {@code freno change}: tokenizes statements, reads the catalog, and builds conditions on keys. The
- * differences between PostgreSQL and MySQL or MariaDB are in {@code Dialect} and {@code Catalog}.
- *
- * <p>For a table with the key {@code (tenant, id)}, the chunk after {@code (1, 500)} up to {@code (1, 900)} has the
- * condition {@code tenant = 1 AND id > 500 AND id <= 900}. The database compares all keys, so its collations apply.
+ * Sends statements to the database through {@code Sql}, and classifies their errors with {@code SqlFailure}. The two
+ * exceptions with which freno refuses or stops a job are also here, because all other packages throw them.
  */
 @NullMarked
 package dev.freno.change.sql;

@@ -1,6 +1,5 @@
 package dev.freno.change.syntax;
 
-import dev.freno.change.sql.SqlTemplate;
 import java.util.ArrayList;
 import java.util.List;
 

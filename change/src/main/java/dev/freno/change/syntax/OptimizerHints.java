@@ -2,7 +2,6 @@ package dev.freno.change.syntax;
 
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
-import dev.freno.change.sql.SqlTemplate;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;

@@ -3,10 +3,10 @@ package dev.freno.change.syntax;
 import static dev.freno.change.syntax.TokenCursor.words;
 
 import dev.freno.change.sql.RefusedException.Reason;
-import dev.freno.change.sql.SqlTokenizer.Token;
 import dev.freno.change.syntax.QueryBody.GroupBy;
 import dev.freno.change.syntax.QueryBody.Select;
 import dev.freno.change.syntax.QueryBody.SelectItem;
+import dev.freno.change.syntax.SqlTokenizer.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

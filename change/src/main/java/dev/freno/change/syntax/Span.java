@@ -1,7 +1,6 @@
 package dev.freno.change.syntax;
 
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.SqlTokenizer.Token;
+import dev.freno.change.syntax.SqlTokenizer.Token;
 import java.util.List;
 
 /** A range of the tokens of a statement. The end is exclusive. */

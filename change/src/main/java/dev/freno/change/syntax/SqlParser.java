@@ -1,7 +1,6 @@
 package dev.freno.change.syntax;
 
 import dev.freno.change.sql.RefusedException.Reason;
-import dev.freno.change.sql.SqlTemplate;
 import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.SqlStatement.Assignment;
 import dev.freno.change.syntax.SqlStatement.MergeVerb;

@@ -2,9 +2,7 @@ package dev.freno.change.syntax;
 
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.SqlTokenizer;
-import dev.freno.change.sql.SqlTokenizer.Token;
+import dev.freno.change.syntax.SqlTokenizer.Token;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

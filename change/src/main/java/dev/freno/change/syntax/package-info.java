@@ -1,6 +1,6 @@
 /**
- * Parses a statement into a typed tree. The entry point is {@link dev.freno.change.sql.SqlTemplate#tree}. This
- * statement becomes the tree below it:
+ * Splits a statement into tokens, and parses the tokens into a typed tree. The entry point is
+ * {@link dev.freno.change.syntax.SqlTemplate#tree}. This statement becomes the tree below it:
  *
  * <pre>{@code
  * DELETE FROM orders o WHERE o.paid AND NOT EXISTS (SELECT 1 FROM items i WHERE i.order_id = o.id)

@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.freno.change.ChangeJob;
 import dev.freno.change.StepResult;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.plan.planner.JobPlanner;
 import dev.freno.change.script.Script;
-import dev.freno.change.sql.ChunkRows;
-import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RefusedException;
-import dev.freno.change.sql.RowKey;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.RowKey;
+import dev.freno.change.task.ChangeTask;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -243,7 +244,7 @@ abstract class CostContract {
             for (int i = 0; i < Integer.getInteger("cost.conditions", 100); i++) {
                 String condition = conditions.next();
                 connection.setAutoCommit(true);
-                ChangePlan plan = ChangePlan.of(connection, dialect, new ChangeTask.Delete("mixed", condition, null));
+                ChangePlan plan = JobPlanner.plan(connection, dialect, new ChangeTask.Delete("mixed", condition, null));
                 connection.setAutoCommit(false);
                 ChunkSql sql = new ChunkSql(connection, dialect, plan);
                 for (int after = 0; after < 120; after += 40) {

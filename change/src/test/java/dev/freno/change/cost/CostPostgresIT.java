@@ -3,11 +3,12 @@ package dev.freno.change.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.sql.ChunkRows;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.RowKey;
+import dev.freno.change.plan.planner.JobPlanner;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.RowKey;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
@@ -134,7 +135,7 @@ class CostPostgresIT extends CostContract {
     void chunkWithALongListOfKeysUsesTheIndex() throws SQLException {
         try (Connection connection = connect()) {
             Dialect dialect = Dialect.of(connection);
-            ChangePlan plan = ChangePlan.of(connection, dialect, new ChangeTask.Delete("replies", "kind > 3", null));
+            ChangePlan plan = JobPlanner.plan(connection, dialect, new ChangeTask.Delete("replies", "kind > 3", null));
             ChunkRows keys = new ChunkRows.ByKeys(IntStream.range(0, 2_000)
                     .mapToObj(id -> RowKey.decode(Integer.toString(5 * id)))
                     .toList());

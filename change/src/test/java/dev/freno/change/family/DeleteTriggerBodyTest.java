@@ -2,7 +2,7 @@ package dev.freno.change.family;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.sql.SqlTokenizer;
+import dev.freno.change.syntax.SqlTokenizer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

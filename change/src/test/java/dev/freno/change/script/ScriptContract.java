@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.StepResult;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.JobFlags;
-import dev.freno.change.sql.Dialect;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.SqlTokenizer;
+import dev.freno.change.syntax.SqlTokenizer;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.JobFlags;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.StandaloneServer;

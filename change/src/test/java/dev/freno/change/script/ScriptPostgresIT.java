@@ -2,11 +2,11 @@ package dev.freno.change.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.JobConnectionFactory;
+import dev.freno.change.plan.planner.JobPlanner;
+import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
@@ -253,7 +253,7 @@ class ScriptPostgresIT extends ScriptContract {
                     .jobs()
                     .get(0)
                     .task();
-            assertThat(ChangePlan.of(session, Dialect.of(session), task).reasonToCollectKeysFirst())
+            assertThat(JobPlanner.plan(session, Dialect.of(session), task).reasonToCollectKeysFirst())
                     .isEmpty();
         } finally {
             executeSql("DROP TABLE tasks");

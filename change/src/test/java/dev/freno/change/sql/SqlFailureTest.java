@@ -3,6 +3,7 @@ package dev.freno.change.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.change.sql.SqlFailure.Kind;
+import dev.freno.change.table.ErrorLocation;
 import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTransientConnectionException;

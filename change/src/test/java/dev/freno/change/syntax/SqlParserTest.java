@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.SqlTokenizer;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

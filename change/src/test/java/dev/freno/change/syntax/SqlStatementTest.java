@@ -2,8 +2,6 @@ package dev.freno.change.syntax;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.sql.SqlTemplate;
-import dev.freno.change.sql.SqlTokenizer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

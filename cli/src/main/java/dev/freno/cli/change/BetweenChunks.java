@@ -1,10 +1,10 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
-import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.TransactionRunner;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;

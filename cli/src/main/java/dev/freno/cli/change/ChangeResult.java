@@ -1,6 +1,6 @@
 package dev.freno.cli.change;
 
-import dev.freno.change.sql.TableRowCount;
+import dev.freno.change.table.TableRowCount;
 import dev.freno.server.net.JsonWriter;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package dev.freno.cli.change;
 
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.JobFlags;
-import dev.freno.change.plan.ParsedJob;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.JobFlags;
+import dev.freno.change.task.ParsedJob;
 import dev.freno.cli.watch.ReplicaWatchOptions;
 import dev.freno.core.store.InstanceKey;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
-import dev.freno.change.sql.TableRowCount;
-import dev.freno.change.sql.TableRowCount.Action;
+import dev.freno.change.table.TableRowCount;
+import dev.freno.change.table.TableRowCount.Action;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
-import dev.freno.change.DryRunResult;
 import dev.freno.change.MatchingRowCounter;
 import dev.freno.change.RetryPolicy;
 import dev.freno.change.RowRateLimit;
 import dev.freno.change.TableShare;
+import dev.freno.change.dryrun.DryRunResult;
 import dev.freno.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;

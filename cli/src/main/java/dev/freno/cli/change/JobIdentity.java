@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.ParsedJob;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.ParsedJob;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
-import dev.freno.change.DryRunResult;
 import dev.freno.change.RetryPolicy;
 import dev.freno.change.StepResult;
+import dev.freno.change.dryrun.DryRunResult;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.TableRowCount;
-import dev.freno.change.sql.TableRowCount.Action;
+import dev.freno.change.table.TableRowCount;
+import dev.freno.change.table.TableRowCount.Action;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

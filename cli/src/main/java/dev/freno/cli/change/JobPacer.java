@@ -3,7 +3,7 @@ package dev.freno.cli.change;
 import dev.freno.change.ChangeJob;
 import dev.freno.change.RowRateLimit;
 import dev.freno.change.StepResult;
-import dev.freno.change.sql.TransactionRunner;
+import dev.freno.change.session.TransactionRunner;
 import dev.freno.cli.change.Slowdowns.Cause;
 import dev.freno.cli.change.pace.SpeedController;
 import java.sql.SQLException;

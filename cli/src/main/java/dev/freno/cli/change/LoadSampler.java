@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.TransactionRunner;
 import dev.freno.cli.change.pace.JobSessionFilter;
 import dev.freno.cli.change.pace.SessionCounter;
 import dev.freno.cli.change.pace.SpeedController;

@@ -3,7 +3,7 @@ package dev.freno.cli.change;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.change.sql.SqlTemplate;
+import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.cli.login.Database;
 import java.sql.Connection;
 import java.sql.SQLException;

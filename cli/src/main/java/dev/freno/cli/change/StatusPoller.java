@@ -2,8 +2,8 @@ package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.checkpoint.JobRegistry;
+import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.sql.TransactionRunner;
 import dev.freno.cli.change.pace.WorkSignal;
 import java.sql.Connection;
 import java.sql.SQLException;

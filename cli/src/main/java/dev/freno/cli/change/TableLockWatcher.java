@@ -1,6 +1,6 @@
 package dev.freno.cli.change;
 
-import dev.freno.change.sql.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.change.CancellableSession.OpenTransaction;

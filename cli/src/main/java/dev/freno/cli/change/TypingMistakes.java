@@ -1,9 +1,9 @@
 package dev.freno.cli.change;
 
-import dev.freno.change.plan.ChangeTask;
 import dev.freno.change.sql.RefusedException;
-import dev.freno.change.sql.SqlTokenizer;
-import dev.freno.change.sql.SqlTokenizer.Token;
+import dev.freno.change.syntax.SqlTokenizer;
+import dev.freno.change.syntax.SqlTokenizer.Token;
+import dev.freno.change.task.ChangeTask;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package dev.freno.cli.job;
 
-import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.cli.change.ChangeRun;
 import dev.freno.cli.change.ChangeSettings;
 import dev.freno.cli.change.Deadline;

@@ -1,8 +1,8 @@
 package dev.freno.cli.job;
 
 import dev.freno.change.sql.RefusedException;
-import dev.freno.change.sql.SqlTokenizer;
-import dev.freno.change.sql.SqlTokenizer.Token;
+import dev.freno.change.syntax.SqlTokenizer;
+import dev.freno.change.syntax.SqlTokenizer.Token;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,10 +1,10 @@
 package dev.freno.cli.jobs;
 
 import dev.freno.change.checkpoint.JobRegistry;
-import dev.freno.change.sql.Dialect;
-import dev.freno.change.sql.PostgreSqlDialect;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.PostgreSqlDialect;
 import dev.freno.cli.change.JobIdentity;
 import dev.freno.server.net.MySqlSessionId;
 import java.sql.Connection;

@@ -1,8 +1,8 @@
 package dev.freno.cli.login;
 
-import dev.freno.change.sql.ErrorLocation;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.table.ErrorLocation;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.server.net.SqlConnection;
 import java.nio.file.Files;

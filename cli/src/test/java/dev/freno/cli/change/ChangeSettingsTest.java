@@ -2,7 +2,7 @@ package dev.freno.cli.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.plan.ChangeTask;
+import dev.freno.change.task.ChangeTask;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

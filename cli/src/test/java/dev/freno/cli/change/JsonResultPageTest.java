@@ -2,8 +2,8 @@ package dev.freno.cli.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.sql.TableRowCount;
-import dev.freno.change.sql.TableRowCount.Action;
+import dev.freno.change.table.TableRowCount;
+import dev.freno.change.table.TableRowCount.Action;
 import dev.freno.cli.GeneratedPage;
 import dev.freno.cli.change.StopSwitch.StopCause;
 import java.io.IOException;

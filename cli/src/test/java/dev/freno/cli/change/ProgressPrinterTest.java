@@ -3,8 +3,8 @@ package dev.freno.cli.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.change.StepResult;
-import dev.freno.change.sql.TableRowCount;
-import dev.freno.change.sql.TableRowCount.Action;
+import dev.freno.change.table.TableRowCount;
+import dev.freno.change.table.TableRowCount.Action;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.terminal.WindowSize;
 import dev.freno.client.Answer;

@@ -2,9 +2,9 @@ package dev.freno.cli.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.DryRunResult;
-import dev.freno.change.sql.TableRowCount;
-import dev.freno.change.sql.TableRowCount.Action;
+import dev.freno.change.dryrun.DryRunResult;
+import dev.freno.change.table.TableRowCount;
+import dev.freno.change.table.TableRowCount.Action;
 import dev.freno.cli.change.ChangeSettings.TimingOptions;
 import java.time.Duration;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.freno.client.jdbc;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
-import dev.freno.change.DryRunResult;
 import dev.freno.change.RowRateLimit;
 import dev.freno.change.StepResult;
-import dev.freno.change.plan.ChangeTask;
-import dev.freno.change.plan.JobFlags;
+import dev.freno.change.dryrun.DryRunResult;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.JobFlags;
 import dev.freno.client.Throttler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

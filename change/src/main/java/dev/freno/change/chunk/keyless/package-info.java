@@ -1,0 +1,27 @@
+/**
+ * Jobs on tables that have neither a primary key nor a unique key with {@code NOT NULL} columns.
+ *
+ * <p>A deleted row is gone, so a delete or a move cannot change a row twice, and needs no key for that. It only needs
+ * to divide the table into chunks. On PostgreSQL, it goes along the pages of the table:
+ *
+ * <pre>
+ * SELECT tableoid, ctid FROM samples WHERE (clock &lt; 5000) AND ctid &gt;= '(20,0)' AND ctid &lt; '(30,0)' LIMIT 1001
+ * DELETE FROM samples WHERE (clock &lt; 5000) AND ctid = ANY ('{"(20,1)", …}') AND …
+ * </pre>
+ *
+ * <p>On MySQL and MariaDB, it goes along an index, and repeats a range until it has no more matching rows:
+ *
+ * <pre>
+ * DELETE FROM samples WHERE (clock &lt; 5000) AND item &gt; 7 AND item &lt;= 9 LIMIT 1000
+ * </pre>
+ *
+ * <p>On PostgreSQL, an update whose rows stop matching, such as {@code SET unit = 'ms' WHERE unit IS NULL}, is divided
+ * like a delete.
+ *
+ * <p>An update by another session can move a row behind the job's position. So the job ends with a search for matching
+ * rows in the whole table. A copy has no such safeguard, and goes along an index on both kinds of servers.
+ */
+@NullMarked
+package dev.freno.change.chunk.keyless;
+
+import org.jspecify.annotations.NullMarked;

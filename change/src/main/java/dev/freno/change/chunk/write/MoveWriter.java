@@ -1,0 +1,73 @@
+package dev.freno.change.chunk.write;
+
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.FiredTriggers;
+import dev.freno.change.sql.JobStoppedException;
+import dev.freno.change.sql.Sql.Condition;
+import dev.freno.change.syntax.SqlStatement;
+import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.TableRowCount;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * Executes the {@code INSERT} and the {@code DELETE} of a move for rows that are already chosen, and verifies that the
+ * move has deleted exactly the rows that it has copied.
+ *
+ * <p>Not thread-safe.
+ */
+public final class MoveWriter {
+    private final Dialect dialect;
+    private final ChangePlan plan;
+    private final StatementChunkWriter statements;
+    private final ExactCopySettings exactCopy;
+
+    public MoveWriter(Dialect dialect, ChangePlan plan, StatementChunkWriter statements) {
+        this.dialect = dialect;
+        this.plan = plan;
+        this.statements = statements;
+        this.exactCopy = new ExactCopySettings(dialect, plan);
+    }
+
+    /**
+     * Moves rows within the caller's transaction.
+     *
+     * @param chosen the {@code FROM} and {@code WHERE} clauses of a query for the rows that the statements select
+     * @param rows the number of those rows
+     * @throws JobStoppedException if the caller must roll back, because the move would lose or duplicate data
+     */
+    public ChunkWriter.Result move(Connection connection, ChunkRows chunk, Condition chosen, long rows)
+            throws SQLException {
+        long deletedBefore = dialect.rowsDeletedBySession(connection);
+        ChunkWriter.Request request = new ChunkWriter.Request(chunk, Long.MAX_VALUE, (int) rows, null);
+        ChunkWriter.Result result =
+                exactCopy.runWithSettings(connection, chosen, open -> statements.writeChunk(open, request));
+        TableRowCount copied = result.tables().get(0);
+        TableRowCount deleted = result.tables().get(result.tables().size() - 1);
+        String table = plan.key().table().replace("`", "");
+        if (deleted.rows() > rows) {
+            throw LockingChunkWriter.duplicateKeyException(plan);
+        }
+        if (deleted.rows() < rows) {
+            throw new JobStoppedException("rolled back: " + rows + " rows of " + table + " were copied, but "
+                    + deleted.rows() + " deleted. A trigger or row level security keeps the others in the table");
+        }
+        // The server counts an archive row that a REPLACE overwrites as one more affected row, and as a deleted row.
+        boolean replaces = plan.statements().get(0).tree() instanceof SqlStatement.Insert insert && insert.isReplace();
+        long overwritten = replaces ? Math.max(0, copied.rows() - rows) : 0;
+        long deletedInAll = dialect.rowsDeletedBySession(connection) - deletedBefore - overwritten;
+        if (!plan.triggers().areAllowed()
+                && plan.copying().movesRows()
+                && deletedInAll > rows
+                && deletedInAll
+                        > rows
+                                * dialect.handlerDeletesPerRow(
+                                        connection, plan.key().table())) {
+            throw new JobStoppedException("rolled back: a trigger deletes further rows when one of " + table
+                    + " is moved, and these would have no copy. " + FiredTriggers.WAY_OUT);
+        }
+        return ChunkWriter.Result.of(rows, List.of(copied.withRowCount(rows), deleted), result.nanos());
+    }
+}

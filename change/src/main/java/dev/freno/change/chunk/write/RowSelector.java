@@ -1,0 +1,151 @@
+package dev.freno.change.chunk.write;
+
+import dev.freno.change.cost.ChunkSql;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.Sql.Condition;
+import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.RowKey;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Locks the matching rows of a chunk, for jobs that then change these rows by their keys.
+ *
+ * <p>A lock on a row is enough if the condition reads only that row. Suppose instead that a job deletes users without
+ * an active subscription, while an open transaction reactivates one. A {@code SELECT} does not see that change, and the
+ * cascade of the {@code DELETE} would wait for the commit, and then delete the active subscription. PostgreSQL prevents
+ * that in {@code REPEATABLE READ}, with a serialization failure. On InnoDB, the test must lock the rows that it reads,
+ * as the plain {@code DELETE} does.
+ *
+ * <p>Immutable.
+ */
+public final class RowSelector {
+    private final ChangePlan plan;
+    private final ChangeWithWhereClause matching;
+    private final ChunkSql sql;
+    private final boolean canLock;
+
+    /**
+     * Creates a selector for the rows of a job's table, without accessing the database.
+     *
+     * @param canLock false if the account cannot use {@code FOR UPDATE}. The change must then test the
+     *     condition again, or run in {@code REPEATABLE READ}, in which PostgreSQL fails to change a row that another
+     *     session has changed, or has inserted a child row for
+     */
+    public RowSelector(ChangePlan plan, ChangeWithWhereClause matching, ChunkSql sql, boolean canLock) {
+        this.plan = plan;
+        this.matching = matching;
+        this.sql = sql;
+        this.canLock = canLock;
+    }
+
+    public boolean canLockRows() {
+        return canLock;
+    }
+
+    List<SqlTemplate> statementsWithCondition() {
+        return sql.statements();
+    }
+
+    /** Locks the candidate rows that match the job's condition until the transaction ends, and returns their keys. */
+    public List<RowKey> lockMatchingRows(Connection connection, ChunkRows candidates) throws SQLException {
+        if (!needsLockingTest()) {
+            return lockRows(connection, matching.where(), candidates);
+        }
+        // Lock before any plain read, because the first one fixes the snapshot that stored functions read.
+        List<RowKey> locked = lockRows(connection, "TRUE", candidates);
+        if (doAllRowsMatch(connection, matching.where(), locked)) {
+            return locked;
+        }
+        List<RowKey> matches = selectMatchingKeys(connection, matching.where(), locked);
+        confirmWithLocks(connection, matching.where(), matches);
+        return matches;
+    }
+
+    private boolean needsLockingTest() {
+        return matching.analysis().readsOtherRows() && !plan.statements().get(0).isPostgres();
+    }
+
+    /**
+     * Tests a condition again for locked rows that have matched it in the transaction's snapshot. InnoDB only.
+     *
+     * @throws SQLTransientException if another session has made the condition false for one of the rows
+     */
+    public void confirmWithLocks(Connection connection, String condition, List<RowKey> locked) throws SQLException {
+        if (!doAllRowsMatch(connection, condition, locked)) {
+            throw concurrentChangeException();
+        }
+    }
+
+    static SQLTransientException concurrentChangeException() {
+        return new SQLTransientException(
+                "another session has changed rows that the condition reads", SqlFailure.SERIALIZATION_FAILURE);
+    }
+
+    /**
+     * Tests a condition on the latest committed rows, and keeps shared locks on all rows and gaps that the test reads.
+     * {@code SELECT … FOR SHARE} would not lock the rows of subqueries. But in {@code REPEATABLE READ}, InnoDB locks
+     * everything that a statement other than {@code SELECT} reads, so the query is wrapped in a {@code SET}.
+     */
+    boolean doAllRowsMatch(Connection connection, String condition, List<RowKey> locked) throws SQLException {
+        if (locked.isEmpty()) {
+            return true;
+        }
+        Condition rows = sql.matchingRowsOfChunk(condition, new ChunkRows.ByKeys(locked));
+        Sql.execute(
+                connection,
+                "SET @freno_matches = (SELECT COUNT(*) FROM " + matching.from() + " WHERE " + rows.sql() + ")",
+                rows.values().toArray());
+        return Long.parseLong(Sql.queryString(connection, "SELECT @freno_matches")) == locked.size();
+    }
+
+    /** Returns the keys of the candidate rows that match a condition in the transaction's snapshot. Takes no lock. */
+    public List<RowKey> selectMatchingRows(Connection connection, String condition, ChunkRows candidates)
+            throws SQLException {
+        return selectKeys(connection, condition, candidates, "");
+    }
+
+    /** Locks the candidate rows that match a condition, and returns their keys. */
+    public List<RowKey> lockRows(Connection connection, String condition, ChunkRows candidates) throws SQLException {
+        return selectKeys(connection, condition, candidates, canLock ? lockClause() : "");
+    }
+
+    /**
+     * Returns the lock that the plain statement takes. On PostgreSQL, an update does not conflict with a transaction that
+     * inserts a child row. {@code FOR UPDATE} would wait for that transaction, and then not see its row.
+     */
+    private String lockClause() {
+        return plan.statements().get(0).isPostgres() && !matching.deletesRows() ? " FOR NO KEY UPDATE" : " FOR UPDATE";
+    }
+
+    /** Returns those of the given keys whose rows match a condition in the transaction's snapshot. */
+    public List<RowKey> selectMatchingKeys(Connection connection, String condition, List<RowKey> keys)
+            throws SQLException {
+        return keys.isEmpty() ? keys : selectMatchingRows(connection, condition, new ChunkRows.ByKeys(keys));
+    }
+
+    private List<RowKey> selectKeys(Connection connection, String condition, ChunkRows candidates, String lock)
+            throws SQLException {
+        Condition rows = sql.matchingRowsOfChunk(condition, candidates);
+        // The explicit LIMIT overrides MySQL's sql_select_limit, which would silently truncate the result.
+        String select = plan.selectKeysSql(rows.sql()) + " LIMIT " + Integer.MAX_VALUE + lock;
+        List<RowKey> keys = new ArrayList<>();
+        try (PreparedStatement statement =
+                        Sql.prepare(connection, select, rows.values().toArray());
+                ResultSet row = statement.executeQuery()) {
+            while (row.next()) {
+                keys.add(plan.key().readKey(row));
+            }
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,137 @@
+package dev.freno.change.plan.check;
+
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.Catalog.TriggerEvent;
+import dev.freno.change.catalog.Routine;
+import dev.freno.change.plan.effects.ExpressionEffects;
+import dev.freno.change.plan.effects.JobEffects;
+import dev.freno.change.plan.effects.Read;
+import dev.freno.change.plan.effects.SqlCode;
+import dev.freno.change.plan.effects.TriggerRow;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Refuses the PostgreSQL rules and triggers whose result depends on how the rows are divided into statements. */
+final class TriggerCheck {
+    private final Catalog catalog;
+    private final JobEffects effects;
+    private final SqlTokenizer syntax;
+
+    private final List<String> key;
+
+    TriggerCheck(Catalog catalog, JobEffects effects, SqlTokenizer syntax, List<String> key) {
+        this.key = key;
+        this.catalog = catalog;
+        this.effects = effects;
+        this.syntax = syntax;
+    }
+
+    void check() throws SQLException {
+        for (Routine trigger : effects.triggers()) {
+            if (trigger.kind() == Routine.Kind.RULE && !actsOnEachRowAlone(trigger)) {
+                throw new RefusedException(
+                        Reason.NOT_LIMITED_TO_CHUNK,
+                        "the rule " + trigger.name()
+                                + " has a query, or an action that is not limited to one OLD or NEW row. It would"
+                                + " run once for each chunk, and see the changes of earlier chunks. Replace the rule by a"
+                                + " row-level trigger. If you do not want its action for these rows, you can instead disable it during the job"
+                                + " with ALTER TABLE … DISABLE RULE");
+            }
+            if (syntax.isPostgres
+                    && trigger.kind() == Routine.Kind.OTHER_TRIGGER
+                    && insertsTotalsOfChangedRows(trigger)) {
+                throw new RefusedException(
+                        Reason.NEEDS_ALL_ROWS,
+                        "the trigger " + trigger.name() + " inserts totals of "
+                                + effects.table().displayName()
+                                + ". With the plain statement it runs when all rows are changed, but in chunks it would"
+                                + " record intermediate totals");
+            }
+        }
+    }
+
+    /** A total that a trigger keeps up to date with an {@code UPDATE} or an upsert is right after the last chunk. */
+    private boolean insertsTotalsOfChangedRows(Routine trigger) throws SQLException {
+        for (Routine routine :
+                ExpressionEffects.ofRoutine(catalog, syntax, trigger).writingRoutines()) {
+            SqlCode body = SqlCode.ofSource(syntax, routine.source());
+            if (body == null || replacesInsertedRows(body)) {
+                continue;
+            }
+            for (EmbeddedQuery query : EmbeddedQuery.findAll(body, effects.table())) {
+                Read read = Read.of(effects.table(), query.code().words(), Read.Purpose.VALUE, Read.Rows.ANY);
+                if (query.isInPlainInsert()
+                        && !query.findAggregates(catalog).isEmpty()
+                        && effects.writes().stream()
+                                .anyMatch(write -> write.isDirect() && effects.changesColumnOf(read, write))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether a body also updates or deletes from each table into which it inserts, as it does to rebuild the rows of a summary. */
+    private static boolean replacesInsertedRows(SqlCode body) {
+        List<SqlCode.Change> changes = body.changes();
+        return changes.stream()
+                .filter(insert -> insert.event() == TriggerEvent.INSERT)
+                .allMatch(insert -> changes.stream()
+                        .anyMatch(other -> other.event() != TriggerEvent.INSERT
+                                && other.table().equals(insert.table())));
+    }
+
+    /** A rule such as {@code DO ALSO INSERT INTO log VALUES (OLD.id)} does, and so does {@code DO INSTEAD NOTHING}. */
+    private boolean actsOnEachRowAlone(Routine rule) throws SQLException {
+        SqlCode code = SqlCode.ofSource(syntax, rule.source());
+        if (code == null || code.words().contains("select") || code.words().contains("using")) {
+            return false;
+        }
+        SqlTemplate sql = code.sql();
+        for (int verb = 0; verb < sql.tokens.size(); verb++) {
+            if (sql.isKeyword(verb, Set.of("INSERT", "UPDATE", "DELETE")) && !sql.tokenEquals(verb + 1, "SET")) {
+                int end = verb;
+                while (end < sql.tokens.size()
+                        && !sql.tokenEquals(end, ";")
+                        && sql.tokens.get(end).group() >= sql.tokens.get(verb).group()) {
+                    end++;
+                }
+                if (!actsOnEachRowAlone(rule, sql.of(sql.textOfTokenRange(verb, end)))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /**
+     * The {@code UPDATE} of a rule changes a row once for each statement, however many rows lead to it. So that row must
+     * belong to one key of the job's table, or get the same values each time.
+     */
+    private boolean actsOnEachRowAlone(Routine rule, SqlTemplate action) throws SQLException {
+        Set<String> used = TriggerRow.findColumnsUsed(action);
+        if (used != null && used.isEmpty()) {
+            return false;
+        }
+        if (!action.tokenEquals(0, "UPDATE")) {
+            return true;
+        }
+        // pg_get_ruledef writes the table before each column that is read.
+        boolean assignsConstants = IntStream.range(action.findKeyword(0, "SET"), action.findKeyword(0, "WHERE"))
+                .noneMatch(i -> action.tokenEquals(i, ".") || action.tokenEquals(i, "FROM"));
+        boolean isOfChunkedTable = false;
+        for (TriggerEvent event : TriggerEvent.values()) {
+            isOfChunkedTable |= catalog.triggers(effects.table().name(), event).contains(rule);
+        }
+        return assignsConstants
+                || (isOfChunkedTable
+                        && !key.isEmpty()
+                        && TriggerRow.findComparisons(action).keySet().containsAll(key));
+    }
+}

@@ -1,0 +1,240 @@
+package dev.freno.change.plan.effects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.freno.change.ChangeJob;
+import dev.freno.change.StepResult;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.planner.JobPlanner;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.JobFlags;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs jobs that fire PostgreSQL's triggers, in the schema of {@link EffectsContract}. */
+abstract class PostgresTriggerContract extends EffectsContract {
+    /** Creates the trigger {@code watch}, for example with the timing {@code AFTER DELETE ON orders FOR EACH ROW}. */
+    private void createTrigger(String timing, String body) throws SQLException {
+        execute(
+                "CREATE FUNCTION watch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN " + body
+                        + "; RETURN coalesce(NEW, OLD); END $$",
+                "CREATE TRIGGER watch " + timing + " EXECUTE FUNCTION watch()");
+    }
+
+    /** Regression: PostgreSQL 13 and 14 mark the partition's copy of the trigger as internal, so freno ignored it. */
+    @Test
+    void triggerThatAPartitionInheritsIsSeen() throws SQLException {
+        execute(
+                "CREATE TABLE events (id INT PRIMARY KEY) PARTITION BY RANGE (id)",
+                "CREATE TABLE early PARTITION OF events FOR VALUES FROM (0) TO (999)",
+                "INSERT INTO events SELECT id FROM orders",
+                "CREATE TABLE counter AS SELECT 100 AS n");
+        createTrigger("AFTER DELETE ON events FOR EACH ROW", "UPDATE counter SET n = n - 1");
+
+        assertSameAsPlain("DELETE FROM early WHERE (SELECT n FROM counter) > 60", "SELECT * FROM events ORDER BY id");
+    }
+
+    private void runAllowingTriggers(ChangeTask task) {
+        ChangeJob.Options options =
+                new ChangeJob.Options(null, null, Duration.ofSeconds(30), 1_000, new JobFlags(false, true));
+        try (ChangeJob job = new ChangeJob(task, options, this::connect, notices::add)) {
+            for (StepResult step = job.runNextStep();
+                    !(step instanceof StepResult.ChunkDone done && done.isLast());
+                    step = job.runNextStep()) {
+                assertThat(step).isNotInstanceOf(StepResult.Failed.class);
+            }
+        }
+    }
+
+    @Test
+    void moveKeepsTheLargeObjectsThatATriggerWouldUnlink() throws SQLException {
+        execute("UPDATE orders SET note = lo_create(0)");
+        createTrigger("BEFORE DELETE ON orders FOR EACH ROW", "PERFORM lo_unlink(OLD.note::oid)");
+        ChangeTask move = new ChangeTask.Delete("orders", "true", "old_orders");
+
+        assertThatThrownBy(() -> run(move, false)).hasMessageContaining("large objects");
+        assertThat(countRows("orders JOIN pg_largeobject_metadata m ON m.oid = note::oid"))
+                .isEqualTo(100);
+
+        runAllowingTriggers(move);
+        assertThat(countRows("old_orders")).isEqualTo(100);
+    }
+
+    @Test
+    void triggerWithAComputedTableNameIsConfirmedByTheCounters() throws SQLException {
+        createTrigger(
+                "AFTER DELETE ON orders FOR EACH ROW",
+                "EXECUTE format('UPDATE %I SET total = $1 WHERE id = 100', OLD.note) USING OLD.total");
+        execute("UPDATE orders SET note = CASE WHEN id <= 50 THEN 'old_orders' ELSE 'orders' END");
+
+        assertSameAsPlain("DELETE FROM orders WHERE id <= 50", "SELECT * FROM orders ORDER BY id");
+        assertThat(notices).anyMatch(line -> line.startsWith("freno cannot tell what these triggers do: watch."));
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE true")).hasMessageContaining("further rows of orders");
+        assertThat(countRows("orders")).isEqualTo(50);
+    }
+
+    /** Regression: rows that the trigger had deleted ahead of their chunks did not fire it, so rows were left over. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"WHEN (pg_trigger_depth() = 0) | true", "'' | pg_trigger_depth() = 1"})
+    void deleteStopsIfAnUnknownTriggerWithARecursionGuardDeletesFurtherRows(String when, String guard)
+            throws SQLException {
+        createTrigger(
+                "AFTER DELETE ON orders FOR EACH ROW " + when,
+                "IF " + guard + " THEN EXECUTE 'DELETE FROM ' || 'orders WHERE id = $1 + 30' USING OLD.id; END IF");
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id <= 50"))
+                .hasMessageContainingAll("deleted further rows of orders", "--allow-triggers");
+        assertThat(countRows("orders")).isEqualTo(100);
+    }
+
+    @Test
+    void deleteRunsIfAnUnknownTriggerDeletesFurtherRowsRecursively() throws SQLException {
+        createTrigger(
+                "AFTER DELETE ON orders FOR EACH ROW",
+                "EXECUTE 'DELETE FROM ' || 'orders WHERE id = $1 + 30' USING OLD.id");
+
+        assertSameAsPlain("DELETE FROM orders WHERE id <= 50 AND id % 2 = 0", "SELECT * FROM orders ORDER BY id");
+    }
+
+    /** Regression: beside any trigger with {@code EXECUTE}, these jobs were refused, and a purge had to list its keys. */
+    @Test
+    void unknownTriggerThatWritesOnlyItsHistoryNeedsNeitherAKeyListNorAFlag() throws SQLException {
+        execute("CREATE TABLE history (id INT)", "CREATE TABLE totals AS SELECT id, id * 2 AS total FROM orders");
+        createTrigger(
+                "AFTER UPDATE OR DELETE ON orders FOR EACH ROW",
+                "EXECUTE 'UPDATE ' || 'history' || ' SET id = -id WHERE id = $1' USING OLD.id");
+
+        assertThat(plan("DELETE FROM orders WHERE total < 5").reasonToCollectKeysFirst())
+                .isEmpty();
+        assertSameAsPlain(
+                "UPDATE orders o SET total = t.total FROM totals t WHERE t.id = o.id",
+                "SELECT * FROM orders ORDER BY id");
+        run(new ChangeTask.Delete("orders", "id <= 60", "old_orders"), false);
+        assertThat(countRows("old_orders")).isEqualTo(60);
+    }
+
+    /** Regression: the trigger of a temporal table returns a computed row, so it seemed to change the key. */
+    @Test
+    void updateWithAJoinRunsBesideAnUnknownTriggerThatReturnsAComputedRow() throws SQLException {
+        execute("CREATE TABLE totals AS SELECT id, id * 2 AS total FROM orders");
+        createTrigger(
+                "BEFORE UPDATE ON orders FOR EACH ROW",
+                "EXECUTE 'SELECT 1'; RETURN jsonb_populate_record(NEW, jsonb_build_object('note', 'changed'))");
+
+        assertSameAsPlain(
+                "UPDATE orders o SET total = t.total FROM totals t WHERE t.id = o.id",
+                "SELECT * FROM orders ORDER BY id");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "DELETE FROM orders | 0",
+                "DELETE FROM orders | 30",
+                "UPDATE orders SET total = total + 1 | 0",
+            })
+    void jobStartsAgainWithAKeyListIfAnUnknownTriggerChangesItsCondition(String change, int lastHarmlessId)
+            throws SQLException {
+        createUnknownTriggerThatLowersAQuota(lastHarmlessId);
+        assertSameAsPlain(change + " WHERE (SELECT n FROM quota) > 90", "SELECT * FROM orders ORDER BY id");
+    }
+
+    @Test
+    void updateThatIsHalfDoneStopsIfAnUnknownTriggerChangesWhatItReads() throws SQLException {
+        createUnknownTriggerThatLowersAQuota(30);
+
+        assertThatThrownBy(() -> run("UPDATE orders SET total = 0 WHERE (SELECT n FROM quota) > 90"))
+                .hasMessageContainingAll("updated further rows of quota", "--allow-triggers");
+        assertThatThrownBy(() -> run("UPDATE orders SET total = (SELECT n FROM quota) WHERE id > 30"))
+                .hasMessageContainingAll("updated further rows of quota", "--allow-triggers");
+
+        assertThat(countRows("orders WHERE total <> id")).isEqualTo(25);
+    }
+
+    private void createUnknownTriggerThatLowersAQuota(int lastHarmlessId) throws SQLException {
+        execute("CREATE TABLE quota AS SELECT 100 AS n");
+        createTrigger(
+                "AFTER UPDATE OR DELETE ON orders FOR EACH ROW",
+                "EXECUTE 'UPDATE quota SET n = n - 1 WHERE $1 > " + lastHarmlessId + "' USING OLD.id");
+    }
+
+    @Test
+    void moveKeepsTheRowsThatAnUnknownTriggerWouldDelete() throws SQLException {
+        execute("CREATE TABLE new AS SELECT id FROM orders");
+        createTrigger(
+                "AFTER DELETE ON orders FOR EACH ROW",
+                "EXECUTE format('DELETE FROM %I WHERE id = $1', OLD.note) USING OLD.id");
+
+        assertThatThrownBy(() -> run(new ChangeTask.Delete("orders", "true", "old_orders"), false))
+                .hasMessageContainingAll("deleted rows of new", "--allow-triggers");
+        assertThat(countRows("new")).isEqualTo(100);
+    }
+
+    @Test
+    void triggerForOtherColumnsDoesNotCountAndTheRefusalHasAWayOut() throws SQLException {
+        createTrigger(
+                "AFTER UPDATE OF total ON orders FOR EACH ROW",
+                "UPDATE orders SET note = OLD.note WHERE id = NEW.id + 1");
+        assertSameAsPlain("UPDATE orders SET note = id WHERE true", "SELECT * FROM orders ORDER BY id");
+
+        assertThatThrownBy(() -> run("UPDATE orders SET total = 0 WHERE total > 0"))
+                .hasMessageContaining("--allow-triggers");
+        ChangePlan plan = JobPlanner.plan(
+                connection,
+                Dialect.of(connection),
+                new ChangeTask.Update("orders", "total = 0", "total > 0"),
+                new JobFlags(false, true));
+        assertThat(plan.triggers().areAllowed()).isTrue();
+    }
+
+    @Test
+    void adviceForATriggerThatChecksWholeGroupsCompletesTheMove() throws SQLException {
+        execute(
+                "UPDATE orders SET total = (id + 1) / 2",
+                "CREATE TABLE pairs (id INT PRIMARY KEY)",
+                "INSERT INTO pairs SELECT DISTINCT total FROM orders");
+        createTrigger(
+                "AFTER DELETE ON orders FOR EACH ROW",
+                "IF EXISTS (SELECT 1 FROM orders WHERE total = OLD.total) THEN RAISE 'half a pair'; END IF");
+        assertThatThrownBy(() -> run(new ChangeTask.Delete("orders", "true", "old_orders"), false))
+                .hasMessageContaining("--table")
+                .hasMessageContaining("half a pair");
+
+        String rows = " FROM orders WHERE id > 0 AND total IN (SELECT id FROM pairs WHERE {chunk})";
+        run(
+                new ChangeTask.Statements("pairs", List.of("INSERT INTO old_orders SELECT *" + rows, "DELETE" + rows)),
+                false);
+
+        assertThat(countRows("old_orders")).isEqualTo(100);
+        assertThat(countRows("orders")).isZero();
+    }
+
+    @Test
+    void statementLevelTriggerGetsANote() throws SQLException {
+        createTrigger("AFTER DELETE ON orders", "UPDATE old_orders SET total = total + 1");
+        run("DELETE FROM orders WHERE true");
+        assertThat(notices).anyMatch(line -> line.matches("These triggers run once for each chunk.*: watch."));
+    }
+
+    @Test
+    void castCountsOnlyWhereItsTypeCanOccur() throws SQLException {
+        execute(
+                "CREATE TYPE shape AS (layer int)",
+                "CREATE FUNCTION draw(shape) RETURNS text STABLE LANGUAGE plpgsql AS $$ BEGIN EXECUTE 'SELECT 1'; RETURN 1; END $$",
+                "CREATE CAST (shape AS text) WITH FUNCTION draw AS IMPLICIT",
+                "ALTER TABLE orders ADD outline shape");
+        assertSameAsPlain("UPDATE orders SET note = 'x' WHERE id > 5", "SELECT * FROM orders ORDER BY id");
+        assertRefused(Reason.UNKNOWN_EFFECTS, "UPDATE orders SET note = upper(outline) WHERE id > 5");
+    }
+}

@@ -2,9 +2,10 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.cli.change.pace.SessionCounter;
+import dev.freno.change.sql.Sql;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FaultProxy;
+import dev.freno.server.net.SessionCounter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -402,8 +403,10 @@ abstract class ChangeRunContract {
                             ? "select count(*) from pg_locks where not granted"
                             : "select count(*) from information_schema.processlist where state = 'User lock'")) {
                 // MySQL's event scheduler counts as a running thread.
-                assertThat(counter.countActive(sampler)).isBetween(42, 43);
-                assertThat(counter.countWaiting(sampler)).isEqualTo(42);
+                assertThat(counter.countActiveOfApplication(sql -> Sql.queryLastColumn(sampler, sql)))
+                        .isBetween(42, 43);
+                assertThat(counter.countWaiting(sql -> Sql.queryLastColumn(sampler, sql)))
+                        .isEqualTo(42);
             }
         }
     }

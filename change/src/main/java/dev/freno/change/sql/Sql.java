@@ -146,6 +146,14 @@ public final class Sql {
         return queryColumn(connection, sql, values).stream().findFirst().orElse("");
     }
 
+    /** Runs a query such as {@code SHOW STATUS}, and returns the last column of the first row; empty if there is no row. */
+    public static String queryLastColumn(Connection connection, String sql) throws SQLException {
+        return queryRows(connection, sql).stream()
+                .limit(1)
+                .flatMap(row -> row.values().stream())
+                .reduce("", (earlier, later) -> later);
+    }
+
     /** The type of a column, as {@link ResultSetMetaData} describes it. */
     public record ColumnType(int sqlType, int scale) {}
 

@@ -21,7 +21,7 @@ final class JobPacer {
     private final ChangeSettings.TimingOptions timing;
     private final RunContext run;
     private final @Nullable RowRateLimit rateLimit;
-    private final @Nullable LoadSampler load;
+    private final @Nullable SessionSampler load;
 
     private Cause cause = Cause.LOAD;
     private long chunkEndNanos = System.nanoTime();
@@ -35,7 +35,7 @@ final class JobPacer {
         this.run = run;
         Long maxRate = timing.maxRate();
         this.rateLimit = maxRate == null ? null : new RowRateLimit(maxRate, System.nanoTime());
-        this.load = change.throttling().givesWayToApplication() ? new LoadSampler(run) : null;
+        this.load = change.throttling().givesWayToApplication() ? new SessionSampler(run) : null;
     }
 
     /** Returns how long {@code --gentle} pauses after a chunk: as long as the chunk took, up to {@code --chunk-time}. */

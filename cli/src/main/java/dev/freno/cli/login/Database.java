@@ -250,16 +250,6 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
     }
 
     /**
-     * Runs a {@code SHOW VARIABLES LIKE} or {@code SHOW STATUS LIKE}, and returns the value; empty if there is no row.
-     */
-    public static String queryVariable(Connection connection, String show) throws SQLException {
-        return Sql.queryRows(connection, show).stream()
-                .map(row -> row.getOrDefault("value", ""))
-                .findFirst()
-                .orElse("");
-    }
-
-    /**
      * Runs a query such as {@code SHOW REPLICA STATUS}, and after a syntax error its older form, {@code SHOW SLAVE
      * STATUS}.
      */

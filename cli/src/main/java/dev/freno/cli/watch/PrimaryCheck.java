@@ -155,7 +155,7 @@ public final class PrimaryCheck {
         }
         // MariaDB shows Slave_running to every account. MySQL does not have that variable.
         if (hidesChannels(status)
-                && Database.queryVariable(session, "SHOW GLOBAL STATUS LIKE 'Slave_running'")
+                && Sql.queryLastColumn(session, "SHOW GLOBAL STATUS LIKE 'Slave_running'")
                         .equals("ON")) {
             throw new IOException(server + " is a replica: write to its primary. '" + user
                     + "' lacks the privilege to see which server that is");

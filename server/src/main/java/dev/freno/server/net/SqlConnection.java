@@ -49,6 +49,12 @@ public class SqlConnection implements AutoCloseable {
         return query(sql, QueryResult.MAX_ROWS);
     }
 
+    /** Runs a query, and returns the last column of its first row; empty if there is no row. */
+    public final String queryValue(String sql) throws SQLException {
+        QueryResult result = query(sql);
+        return result.firstRowText(result.columns().size() - 1);
+    }
+
     /**
      * Executes an SQL statement, keeps up to {@code maxRows} rows, and only counts the rest. A statement that the
      * server has recently rejected is not sent again at once, but fails with the same error.

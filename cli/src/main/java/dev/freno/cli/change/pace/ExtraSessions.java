@@ -18,17 +18,17 @@ final class ExtraSessions {
     /** Noise can raise {@link #recentMean} by this number of standard deviations of a sample. */
     private static final double RECENT_NOISE = 0.8;
 
-    private final NormalLoad normal;
+    private final NormalSessions normal;
     private final double sensitivity;
     private double weight;
     private double mean;
     private double recentMean;
 
-    /** The normal load at the time of the samples. */
+    /** The normal count at the time of the samples. */
     private double meanNormal;
 
     /** @param sensitivity see {@link SessionCounter#sensitivity} */
-    ExtraSessions(NormalLoad normal, double sensitivity) {
+    ExtraSessions(NormalSessions normal, double sensitivity) {
         this.normal = normal;
         this.sensitivity = sensitivity;
     }

@@ -26,7 +26,7 @@ public final class SpeedController {
     private static final int SAMPLES_FOR_CHURN = 10;
 
     /**
-     * A job may add this share to the normal load, plus {@link #TOLERATED_SESSIONS}. The samples show only about half of
+     * A job may add this share to the normal count, plus {@link #TOLERATED_SESSIONS}. The samples show only about half of
      * the growth in latency, because requests also wait where no sample counts them, such as between two statements.
      */
     private static final double TOLERATED_GROWTH = 0.1;
@@ -42,16 +42,16 @@ public final class SpeedController {
     /** Beside an application, a job keeps this speed until the samples show that it must be slower or may be faster. */
     private static final double CAUTIOUS_SPEED = 0.15;
 
-    /** A sample shows the normal load if the job has paused for at least this time. */
+    /** A sample shows the normal count if the job has paused for at least this time. */
     public static final Duration SETTLING_TIME = Duration.ofMillis(80);
 
-    /** The time between two samples while the normal load is not well known. */
+    /** The time between two samples while the normal count is not well known. */
     public static final Duration SHORTEST_SAMPLE_INTERVAL = Duration.ofMillis(20);
 
     /** The time between two samples in a pause otherwise. Each sample costs the server about as much as a request. */
     private static final Duration USUAL_SAMPLE_INTERVAL = Duration.ofMillis(120);
 
-    /** A job that makes no long pauses pauses for this time now and then, to measure the normal load. */
+    /** A job that makes no long pauses pauses for this time now and then, to measure the normal count. */
     private static final Duration MEASURING_PAUSE = Duration.ofMillis(500);
 
     /** This many samples in other pauses replace a measuring pause, which yields about as many. */
@@ -78,7 +78,7 @@ public final class SpeedController {
     /** A background query of the job must end below this speed, and may begin again at full speed. */
     private static final double LEAST_SPEED_BESIDE_QUERY = 0.5;
 
-    private final NormalLoad normal = new NormalLoad();
+    private final NormalSessions normal = new NormalSessions();
     private final ExtraSessions extra;
     private double speed = 1;
     private double seconds;
@@ -153,7 +153,7 @@ public final class SpeedController {
         churn += samples == 1 ? 0 : (Math.abs(sessions - lastSample) - churn) * SMOOTHING;
         recentSessions += (sessions - recentSessions) * Math.max(SMOOTHING, 1.0 / samples);
         lastSample = sessions;
-        // The normal load cannot be measured again beside a background query, so the last measurement stays valid.
+        // The normal count cannot be measured again beside a background query, so the last measurement stays valid.
         if (!isBackgroundQueryRunning) {
             normal.advance(elapsedSeconds);
         }
@@ -196,13 +196,13 @@ public final class SpeedController {
 
     /**
      * Records whether the job runs a query beside its chunks, such as the count of its rows. That query continues during the
-     * job's pauses, which then do not show the normal load.
+     * job's pauses, which then do not show the normal count.
      */
     public void recordBackgroundQuery(boolean isRunning) {
         isBackgroundQueryRunning = isRunning;
     }
 
-    /** Whether a background query must end, because the application suffers, or its normal load is still unknown. */
+    /** Whether a background query must end, because the application suffers, or its normal count is still unknown. */
     public boolean mustCancelBackgroundQuery() {
         return speed < LEAST_SPEED_BESIDE_QUERY || (isApplicationNoticeable() && !hasMeasured);
     }

@@ -3,6 +3,7 @@ package dev.freno.cli.change.pace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.change.pace.SimulatedPrimary.Job;
+import dev.freno.server.net.SessionCounter;
 import java.time.Duration;
 import java.util.DoubleSummaryStatistics;
 import java.util.function.DoubleUnaryOperator;
@@ -171,7 +172,7 @@ class SpeedControllerTest {
     /** Regression: one stall of the disk during a pause became a part of the normal load, and so hid the job's effect. */
     @Test
     void stallHardlyRaisesTheNormalLoad() {
-        NormalLoad normal = new NormalLoad();
+        NormalSessions normal = new NormalSessions();
         for (int i = 0; i < 100; i++) {
             normal.addSample(i % 2);
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the metrics of a MySQL or MariaDB server. One instance per connection. */
 final class MySqlMetricReader {
-    static final String THREADS = "show global status like 'Threads_running'";
+    private static final String THREADS = "show global status like 'Threads_running'";
     private static final String HISTORY = "show global status like 'Innodb_history_list_length'";
     /** Reads the history list length on MySQL, which unlike MariaDB has no status variable for it. */
     private static final String MYSQL_HISTORY =

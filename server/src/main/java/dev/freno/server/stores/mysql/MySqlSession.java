@@ -8,8 +8,8 @@ import dev.freno.server.net.MySqlAccountState;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.net.SessionCounter;
 import dev.freno.server.stores.probe.AuroraReaders;
-import dev.freno.server.stores.probe.QueryResultReader;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.SqlSession;
 import dev.freno.server.stores.topology.ServerStatus;
@@ -114,14 +114,10 @@ final class MySqlSession extends SqlSession {
                 failure -> WritePosition.failed(failure.reason()));
     }
 
-    /** {@code Threads_running} includes the session that reads the variable. */
     @Override
     public OptionalInt countActiveSessions() throws ServerException {
         return runMetricQuery(
-                () -> QueryResultReader.readShowResult(connection.query(MySqlMetricReader.THREADS), 0)
-                                instanceof MetricReading.Value running
-                        ? OptionalInt.of((int) running.value() - 1)
-                        : OptionalInt.empty(),
+                () -> OptionalInt.of(SessionCounter.MYSQL.countActive(connection::queryValue)),
                 _ -> OptionalInt.empty());
     }
 

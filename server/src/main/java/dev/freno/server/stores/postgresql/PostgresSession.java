@@ -6,6 +6,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.QueryResult;
+import dev.freno.server.net.SessionCounter;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
 import dev.freno.server.stores.postgresql.StandbyLagReader.DisconnectPolicy;
@@ -48,16 +49,6 @@ final class PostgresSession extends SqlSession {
             where state = 'active' and backend_type = 'client backend' and pid <> pg_backend_pid()
               and coalesce(wait_event_type, '') not in ('Client', 'Lock')
             having pg_has_role('pg_read_all_stats', 'usage')
-            """;
-
-    /**
-     * PostgreSQL hides the state of another role's session, but not whether the session has a snapshot or a transaction
-     * id. Autovacuum has no role, a WAL sender has no database, and a parallel worker has a leader.
-     */
-    private static final String ACTIVE_SESSIONS = """
-            select count(*) from pg_stat_get_activity(null)
-            where (backend_xmin is not null or backend_xid is not null) and usesysid is not null and datid is not null
-              and leader_pid is null and pid <> pg_backend_pid()
             """;
 
     private final SqlConnection connection;
@@ -186,8 +177,7 @@ final class PostgresSession extends SqlSession {
     @Override
     public OptionalInt countActiveSessions() throws ServerException {
         return runMetricQuery(
-                () -> OptionalInt.of(
-                        Integer.parseInt(connection.query(ACTIVE_SESSIONS).firstRowText(0))),
+                () -> OptionalInt.of(SessionCounter.POSTGRESQL.countActive(connection::queryValue)),
                 _ -> OptionalInt.empty());
     }
 

@@ -2,9 +2,9 @@ package dev.freno.cli.change.pace;
 
 /**
  * Estimates how many of the application's sessions are active without the job, from samples that the job has not
- * influenced. Old samples fade, so the estimate follows the load through the day. Not thread-safe.
+ * influenced. Old samples fade, so the estimate follows the traffic through the day. Not thread-safe.
  */
-final class NormalLoad {
+final class NormalSessions {
     /** A sample's weight fades with this time constant, in seconds. */
     private static final double MEMORY_SECONDS = 30;
 
@@ -14,10 +14,10 @@ final class NormalLoad {
     /** The time constant of {@link #longTermMean}, in seconds. */
     private static final double LONG_TERM_SECONDS = 300;
 
-    /** During this many first samples of a run, there is no earlier load to compare with. */
+    /** During this many first samples of a run, there is no earlier count to compare with. */
     private static final int FIRST_SAMPLES = 30;
 
-    /** The normal load is at most this factor above the long-term mean, plus {@link #SUDDEN_SESSIONS}. */
+    /** The normal count is at most this factor above the long-term mean, plus {@link #SUDDEN_SESSIONS}. */
     private static final double SUDDEN_FACTOR = 1.5;
 
     private static final double SUDDEN_SESSIONS = 2;
@@ -31,7 +31,7 @@ final class NormalLoad {
     /** The estimate then rests on only this many samples, so that the surge is soon forgotten. */
     private static final double SAMPLES_AFTER_FALL = 10;
 
-    /** The estimate is settled from this many samples on, unless the load is changing. */
+    /** The estimate is settled from this many samples on, unless the traffic is changing. */
     private static final double SETTLED_SAMPLES = 60;
 
     /** Noise rarely moves {@link #recentMean} by more than this number of standard deviations of a sample. */
@@ -81,14 +81,14 @@ final class NormalLoad {
     }
 
     /**
-     * Returns the part of a load that may count as normal. If the job overloads the server, requests queue up for longer
-     * than a pause lasts. Without this limit, that queue would become the normal load, and the job would speed up.
+     * Returns the part of a number of sessions that may count as normal. If the job overloads the server, requests queue up for longer
+     * than a pause lasts. Without this limit, that queue would become the normal count, and the job would speed up.
      */
     double limitSuddenRise(double sessions) {
         return Math.min(sessions, SUDDEN_FACTOR * longTermMean + SUDDEN_SESSIONS);
     }
 
-    /** Caps a count of sessions that is far above the normal load, because a disk can also stall without the job. */
+    /** Caps a count of sessions that is far above the normal count, because a disk can also stall without the job. */
     double limitOutlier(int sample) {
         return Math.min(sample, sessions() + 1 + OUTLIER * Math.sqrt(variance()));
     }
@@ -98,7 +98,7 @@ final class NormalLoad {
     }
 
     /**
-     * Returns the part of the normal load that consists of short statements. Their number varies about as much as its
+     * Returns the part of the normal count that consists of short statements. Their number varies about as much as its
      * mean, as in a Poisson distribution. A session that stays idle in a transaction adds to the mean, but not to the
      * variance.
      */

@@ -1,11 +1,12 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.change.pace.JobSessionFilter;
-import dev.freno.cli.change.pace.SessionCounter;
 import dev.freno.cli.change.pace.SpeedController;
 import dev.freno.cli.change.pace.WorkSignal;
+import dev.freno.server.net.SessionCounter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import java.util.function.BiConsumer;
  * Takes the samples for a {@link SpeedController}. It uses the job's own connection, so it needs no login, never counts the
  * job itself, and also works behind a pooler with a single connection. Not thread-safe.
  */
-final class LoadSampler {
+final class SessionSampler {
     private static final long LONGEST_INTERVAL_NANOS = Duration.ofMillis(250).toNanos();
 
     /** The interval is at least this multiple of the time of a sample, which grows with the number of sessions. */
@@ -34,7 +35,7 @@ final class LoadSampler {
     private boolean hasSampleOfChunk;
     private boolean isRefused;
 
-    LoadSampler(RunContext run) {
+    SessionSampler(RunContext run) {
         this.run = run;
         this.counter = run.isPostgres() ? SessionCounter.POSTGRESQL : SessionCounter.MYSQL;
         this.controller = new SpeedController(counter.sensitivity());
@@ -116,7 +117,7 @@ final class LoadSampler {
 
     private int countActiveSessions(Connection connection) throws SQLException {
         long startNanos = System.nanoTime();
-        int sessions = counter.countActive(connection);
+        int sessions = counter.countActiveOfApplication(sql -> Sql.queryLastColumn(connection, sql));
         long nanos = System.nanoTime() - startNanos;
         fastestSampleNanos = fastestSampleNanos == 0 ? nanos : Math.min(fastestSampleNanos, nanos);
         return run.isPostgres() ? sessions : jobFilter.subtractJobs(sessions, () -> countJobSessions(connection));
@@ -170,7 +171,7 @@ final class LoadSampler {
         boolean matters = sessions > SpeedController.CONSTANT_CROWD || waitingSessions > 0;
         if (matters && System.nanoTime() - nextWaitingCountNanos >= 0) {
             nextWaitingCountNanos = System.nanoTime() + WAITING_INTERVAL_NANOS;
-            waitingSessions = Math.min(sessions, counter.countWaiting(connection));
+            waitingSessions = Math.min(sessions, counter.countWaiting(sql -> Sql.queryLastColumn(connection, sql)));
             controller.recordWaitingSessions(waitingSessions);
         }
     }

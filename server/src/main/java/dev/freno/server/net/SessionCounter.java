@@ -1,0 +1,106 @@
+package dev.freno.server.net;
+
+import java.sql.SQLException;
+
+/**
+ * Counts a primary's active sessions, for a node's turns and for the pace of {@code freno change}. The queries need no
+ * privilege, and lock no table. They may run within a transaction, which stays open.
+ */
+public enum SessionCounter {
+    /**
+     * PostgreSQL hides the state of another role's session, but not whether the session has a snapshot or a transaction id.
+     * Autovacuum has no role, and a standby's WAL sender has no database.
+     */
+    POSTGRESQL {
+        private static final String ACTIVE_SESSIONS = """
+                SELECT count(*) FROM pg_catalog.pg_stat_get_activity(NULL)
+                WHERE (backend_xmin IS NOT NULL OR backend_xid IS NOT NULL) AND usesysid IS NOT NULL AND datid IS NOT NULL
+                  AND pid <> pg_backend_pid()""";
+
+        private static final String NOT_PARALLEL_WORKERS = " AND leader_pid IS NULL";
+
+        private static final String NOT_OF_FRENO =
+                " AND application_name <> 'freno' AND application_name NOT LIKE 'freno %' AND query NOT LIKE '/* freno %'";
+
+        // If the state is hidden, a session without a snapshot is idle in its transaction, or is committing.
+        private static final String ONLY_WAITING = """
+                 AND (coalesce(state <> 'active', backend_xmin IS NULL)
+                  OR pid IN (SELECT pid FROM pg_catalog.pg_locks WHERE NOT granted))""";
+
+        @Override
+        public double sensitivity() {
+            return 1;
+        }
+
+        @Override
+        public int countActive(ValueQuery query) throws SQLException {
+            return Integer.parseInt(query.readValue(ACTIVE_SESSIONS + NOT_PARALLEL_WORKERS));
+        }
+
+        @Override
+        public int countActiveOfApplication(ValueQuery query) throws SQLException {
+            return Integer.parseInt(query.readValue(ACTIVE_SESSIONS + NOT_OF_FRENO));
+        }
+
+        @Override
+        public int countWaiting(ValueQuery query) throws SQLException {
+            return Integer.parseInt(query.readValue(ACTIVE_SESSIONS + NOT_OF_FRENO + ONLY_WAITING));
+        }
+    },
+
+    /** MySQL and MariaDB show each account {@code Threads_running}, which includes the session that reads it. */
+    MYSQL {
+        // Without the privilege PROCESS, the process list has only the account's own sessions.
+        private static final String WAITING_SESSIONS = """
+                SELECT COUNT(*) FROM information_schema.processlist
+                WHERE command LIKE 'Binlog Dump%' OR state = 'User lock' OR state LIKE 'Waiting for%lock'""";
+
+        // Threads_running omits sessions between two statements of a transaction. Most statements that a chunk has
+        // delayed have ended before freno reads the variable. RATIONALE.md has the measurement.
+        @Override
+        public double sensitivity() {
+            return 0.5;
+        }
+
+        @Override
+        public int countActive(ValueQuery query) throws SQLException {
+            return Math.max(0, readStatus(query, "Threads_running") - 1);
+        }
+
+        @Override
+        public int countWaiting(ValueQuery query) throws SQLException {
+            return Integer.parseInt(query.readValue(WAITING_SESSIONS))
+                    + readStatus(query, "Innodb_row_lock_current_waits");
+        }
+
+        private static int readStatus(ValueQuery query, String variable) throws SQLException {
+            String value = query.readValue("SHOW GLOBAL STATUS LIKE '" + variable + "'");
+            // Innodb_row_lock_current_waits is not updated atomically, and can wrap around below 0.
+            return value.matches("\\d{1,6}") ? Integer.parseInt(value) : 0;
+        }
+    };
+
+    /** Runs a query on the caller's connection. */
+    @FunctionalInterface
+    public interface ValueQuery {
+        /** Returns the last column of the first row; empty if there is no row. */
+        String readValue(String sql) throws SQLException;
+    }
+
+    /** Returns how much of a chunk's effect a count right after the chunk's statement shows, relative to PostgreSQL. */
+    public abstract double sensitivity();
+
+    /**
+     * Returns the number of sessions that are running a statement, or waiting within one. On PostgreSQL, sessions count for
+     * as long as their transaction has written something.
+     */
+    public abstract int countActive(ValueQuery query) throws SQLException;
+
+    /** Counts the active sessions without those of freno. On MySQL and MariaDB, the caller must subtract other jobs. */
+    public int countActiveOfApplication(ValueQuery query) throws SQLException {
+        return countActive(query);
+    }
+
+    /** Returns how many of the application's active sessions do no work, as far as the account can see. Costs more than counting them all. */
+    public abstract int countWaiting(ValueQuery query) throws SQLException;
+}

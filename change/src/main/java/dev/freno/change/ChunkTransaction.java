@@ -15,7 +15,6 @@ import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.ErrorLocation;
-import dev.freno.change.table.PostgreSqlDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -137,7 +136,7 @@ final class ChunkTransaction {
 
     /** Decides whether locks replace {@code REPEATABLE READ} for the next chunk, which only PostgreSQL ever needs. */
     private boolean shouldLockFirst(ChunkWriter.Request request) throws SQLException {
-        if (!needsRepeatableRead || !(transactions.dialect() instanceof PostgreSqlDialect)) {
+        if (!needsRepeatableRead || !transactions.dialect().locking().failsOnRowsChangedSinceSnapshot()) {
             return false;
         }
         if (serializationFailures >= MAX_SERIALIZATION_FAILURES) {

@@ -17,7 +17,6 @@ import dev.freno.change.syntax.TableSource.Alias;
 import dev.freno.change.syntax.TableSource.Table;
 import dev.freno.change.syntax.With;
 import dev.freno.change.table.ChunkRows;
-import dev.freno.change.table.PostgreSqlDialect;
 import dev.freno.change.table.TableKey;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -82,10 +81,7 @@ public final class MatchingRowCounter {
         try {
             transactions.connect();
             transactions.begin(JobConnectionFactory.TransactionPurpose.COUNT, true);
-            if (transactions.dialect() instanceof PostgreSqlDialect) {
-                // Parallel workers would take two more processors from the application.
-                Sql.execute(transactions.connection(), "SET LOCAL max_parallel_workers_per_gather = 0");
-            }
+            transactions.dialect().disableParallelWorkers(transactions.connection());
             // On MySQL, a transaction's snapshot is taken by its first read of a table.
             Sql.queryString(
                     transactions.connection(), "SELECT 1 FROM " + plan.key().table() + " LIMIT 1");

@@ -22,7 +22,6 @@ import dev.freno.change.plan.planner.ListedKeys;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.table.Dialect;
-import dev.freno.change.table.PostgreSqlDialect;
 import dev.freno.change.table.TableKey;
 import dev.freno.change.table.TableKey.Column;
 import java.sql.Connection;
@@ -157,9 +156,10 @@ public final class ChunkStrategy {
                 || !refusalIfStillMatching.isEmpty()
                 // A stored function takes no locks on InnoDB, so it sees a new child row only if it runs after the
                 // wait.
-                || (matching.hasChildren() && analysis.readsOtherRows() && !(dialect instanceof PostgreSqlDialect))
-                // MySQL refuses a DELETE or UPDATE with a subquery on the same table (error 1093).
-                || (analysis.readsOwnTable() && !(dialect instanceof PostgreSqlDialect))
+                || (matching.hasChildren()
+                        && analysis.readsOtherRows()
+                        && dialect.locking().locksRowsThatAreRead())
+                || (analysis.readsOwnTable() && !dialect.allowsSubqueryOnChangedTable())
                 || (matching.deletesRows() && dialect.maySkipRowsOnDelete(connection, key.table()));
         if (!locksFirst) {
             return new StatementChunkWriter(plan, sql.statements());

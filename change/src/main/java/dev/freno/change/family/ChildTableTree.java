@@ -181,7 +181,7 @@ public record ChildTableTree(
 
         private ChildReference readChildReference(ForeignKey key, List<Column> parentColumns) throws SQLException {
             ChildTableTree child = read(key.child());
-            if (key.onDelete() == ForeignKey.ReferentialAction.CASCADE && !(dialect instanceof PostgreSqlDialect)) {
+            if (key.onDelete() == ForeignKey.ReferentialAction.CASCADE && !dialect.implementsForeignKeysAsTriggers()) {
                 List<Routine> triggers = catalog.triggers(child.table(), Catalog.TriggerEvent.DELETE);
                 if (!triggers.isEmpty()) {
                     throw new RefusedException(

@@ -7,7 +7,6 @@ import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.Dialect;
-import dev.freno.change.table.PostgreSqlDialect;
 import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
 import dev.freno.change.table.TableKey.Column;
@@ -344,15 +343,7 @@ public final class ChildrenFirstDeleter {
         }
 
         private int deleteUpToRowLimit(ChildTableTree table, Condition rows) throws SQLException {
-            // PostgreSQL has no DELETE … LIMIT. A ctid is unique only within a partition, so tableoid is compared too.
-            String sql = dialect instanceof PostgreSqlDialect
-                    ? "WITH freno_rows AS (SELECT tableoid AS part, ctid AS address FROM " + table.fromClause()
-                            + " WHERE "
-                            + rows.sql() + " LIMIT " + rowBudget + ") DELETE FROM " + table.fromClause()
-                            + " WHERE ctid = ANY (ARRAY(SELECT address FROM freno_rows))"
-                            + " AND ((tableoid, ctid) IN (SELECT * FROM freno_rows)) IS TRUE"
-                    : "DELETE FROM " + table.fromClause() + " WHERE " + rows.sql() + " LIMIT " + rowBudget;
-            return delete(table, sql, rows);
+            return delete(table, dialect.deleteWithLimitSql(table.fromClause(), rows.sql(), rowBudget), rows);
         }
 
         private void execute(List<PlannedDelete> deletions) throws SQLException {

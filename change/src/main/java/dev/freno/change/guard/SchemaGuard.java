@@ -7,7 +7,6 @@ import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.JobKind;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.table.Dialect;
-import dev.freno.change.table.PostgreSqlDialect;
 import dev.freno.change.table.TableDefinitions;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -69,7 +68,7 @@ public final class SchemaGuard {
         this.isMove = plan.copying().movesRows();
         this.isPlainPurge = plan.kind() instanceof JobKind.Delete delete
                 && !delete.rows().analysis().readsOtherRows();
-        this.watchesForeignKeys = plan.isDelete() && !(dialect instanceof PostgreSqlDialect);
+        this.watchesForeignKeys = plan.isDelete() && !dialect.implementsForeignKeysAsTriggers();
         this.definitions = TableDefinitions.describe(connection, dialect, tables);
         this.columns = plan.copying().copiesAndDeletes() ? dialect.writableColumns(connection, table) : List.of();
         this.foreignKeys = watchesForeignKeys ? readForeignKeys(connection) : List.of();
@@ -81,9 +80,7 @@ public final class SchemaGuard {
      * @param hasOneSnapshot whether the transaction runs in {@code REPEATABLE READ}
      */
     public void confirm(Connection connection, boolean hasOneSnapshot) throws SQLException {
-        if (hasOneSnapshot
-                && dialect instanceof PostgreSqlDialect
-                && TableDefinitions.wasRewrittenSinceSnapshot(connection)) {
+        if (hasOneSnapshot && dialect.wasTableRewrittenSinceSnapshot(connection)) {
             throw new RepeatChunkException("a table was rewritten after the chunk's snapshot was taken", null);
         }
         if (isPlainPurge && System.nanoTime() - checkedNanos < PURGE_CHECK_NANOS) {

@@ -54,21 +54,32 @@ public final class LockHolders {
      * @param lockedRow the key of a row that is probably locked, if one is known
      */
     public static String describe(TransactionRunner transactions, TableKey key, @Nullable RowKey lockedRow) {
-        boolean isPostgres = transactions.dialect() instanceof PostgreSqlDialect;
+        return transactions.dialect() instanceof PostgreSqlDialect
+                ? describeOnPostgreSql(transactions, key, lockedRow)
+                : describeOnMySql(transactions);
+    }
+
+    private static String describeOnMySql(TransactionRunner transactions) {
         try {
-            if (!isPostgres) {
-                return transactions.runReadOnly(
-                        TransactionPurpose.CHANGE,
-                        connection -> describeFirst(Sql.queryRows(connection, MYSQL_SESSIONS)));
-            }
+            return transactions.runReadOnly(
+                    TransactionPurpose.CHANGE, connection -> describeFirst(Sql.queryRows(connection, MYSQL_SESSIONS)));
+        } catch (SQLException hidden) {
+            transactions.rollBackOrDisconnect();
+            return SqlFailure.of(hidden).kind() == SqlFailure.Kind.FINAL
+                    ? "Without the privilege PROCESS, the account cannot see which session holds the lock."
+                    : "";
+        }
+    }
+
+    private static String describeOnPostgreSql(
+            TransactionRunner transactions, TableKey key, @Nullable RowKey lockedRow) {
+        try {
             String xmax = lockedRow == null ? "" : readXmax(transactions, key, lockedRow);
             return transactions.runReadOnly(
                     TransactionPurpose.CHANGE, connection -> describePostgresHolder(connection, key, xmax));
         } catch (SQLException hidden) {
             transactions.rollBackOrDisconnect();
-            return !isPostgres && SqlFailure.of(hidden).kind() == SqlFailure.Kind.FINAL
-                    ? "Without the privilege PROCESS, the account cannot see which session holds the lock."
-                    : "";
+            return "";
         }
     }
 

@@ -208,4 +208,48 @@ public interface Dialect {
     default String tableOptions() {
         return "";
     }
+
+    /** Returns how the database locks rows. */
+    RowLocking locking();
+
+    /** MySQL refuses a {@code DELETE} or {@code UPDATE} with a subquery on the same table (error 1093). */
+    default boolean allowsSubqueryOnChangedTable() {
+        return true;
+    }
+
+    /** Returns whether an {@code INSERT} can store another value than it was given, depending on {@code sql_mode}. */
+    default boolean mayAdjustInsertedValues() {
+        return false;
+    }
+
+    /** Returns a statement that deletes at most {@code limit} of the matching rows. */
+    String deleteWithLimitSql(String table, String where, long limit);
+
+    /** Keeps the open transaction's queries from taking further processors from the application. */
+    default void disableParallelWorkers(Connection connection) throws SQLException {}
+
+    /** Returns whether foreign keys are triggers. InnoDB's are not, and their cascades fire no triggers either. */
+    default boolean implementsForeignKeysAsTriggers() {
+        return false;
+    }
+
+    /**
+     * Returns whether a table that the open transaction has used was rewritten after the transaction's snapshot was
+     * taken. After PostgreSQL's {@code ALTER TABLE … TYPE}, for example, such a table looks empty in that snapshot.
+     */
+    default boolean wasTableRewrittenSinceSnapshot(Connection connection) throws SQLException {
+        return false;
+    }
+
+    /**
+     * Returns the function that measures each column that can hold large values, by quoted column name.
+     *
+     * @param harmlessBytes the result may be empty if all large values of the table together have at most this size
+     */
+    Map<String, String> findLargeColumns(Connection connection, String table, long harmlessBytes) throws SQLException;
+
+    /** Returns whether the binary log gets all columns of a changed row, including the unchanged ones. */
+    default boolean logsWholeRows(Connection connection) throws SQLException {
+        return false;
+    }
 }

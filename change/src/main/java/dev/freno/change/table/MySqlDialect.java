@@ -8,10 +8,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,6 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The SQL dialect of MySQL and MariaDB. Their JDBC drivers use the term "catalog" for a schema (database). */
 public final class MySqlDialect implements Dialect {
+    private static final Set<String> LARGE_TYPES = Set.of("mediumblob", "longblob", "mediumtext", "longtext", "json");
+
+    /** These types hold up to 64 kB, but usually short texts. They count only if the table's rows are long on average. */
+    private static final Set<String> MEDIUM_TYPES = Set.of("blob", "text");
+
+    private static final int LONG_ROW_BYTES = 256;
+
+    private static final String LOGS_WHOLE_ROWS =
+            "SELECT @@log_bin AND @@sql_log_bin AND @@binlog_format <> 'STATEMENT' AND @@binlog_row_image = 'FULL'";
+
     private static final Set<String> WITHOUT_ROLLBACK = Set.of("MYISAM", "ARIA", "MEMORY", "CSV", "ARCHIVE");
 
     /** The access types of {@code EXPLAIN} that read all rows of a table, or all entries of an index. */
@@ -306,5 +318,46 @@ public final class MySqlDialect implements Dialect {
     @Override
     public String tableOptions() {
         return " ENGINE=InnoDB DEFAULT CHARSET=utf8mb4";
+    }
+
+    @Override
+    public RowLocking locking() {
+        return RowLocking.INNODB;
+    }
+
+    @Override
+    public boolean allowsSubqueryOnChangedTable() {
+        return false;
+    }
+
+    @Override
+    public boolean mayAdjustInsertedValues() {
+        return true;
+    }
+
+    @Override
+    public String deleteWithLimitSql(String table, String where, long limit) {
+        return "DELETE FROM " + table + " WHERE " + where + " LIMIT " + limit;
+    }
+
+    @Override
+    public Map<String, String> findLargeColumns(Connection connection, String table, long harmlessBytes)
+            throws SQLException {
+        Map<String, String> types = new TreeMap<>();
+        declaredColumnTypes(connection, table).forEach((column, type) -> types.put(column, type.name()));
+        boolean hasLongRows = types.values().stream().anyMatch(MEDIUM_TYPES::contains)
+                && averageRowBytes(connection, table) >= LONG_ROW_BYTES;
+        Map<String, String> functions = new LinkedHashMap<>();
+        types.forEach((column, type) -> {
+            if (LARGE_TYPES.contains(type) || (hasLongRows && MEDIUM_TYPES.contains(type))) {
+                functions.put(column, type.equals("json") ? "JSON_STORAGE_SIZE" : "LENGTH");
+            }
+        });
+        return functions;
+    }
+
+    @Override
+    public boolean logsWholeRows(Connection connection) throws SQLException {
+        return Sql.queryString(connection, LOGS_WHOLE_ROWS).equals("1");
     }
 }

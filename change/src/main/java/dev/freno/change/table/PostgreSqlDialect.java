@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,6 +25,20 @@ import org.jspecify.annotations.Nullable;
  * back to their column's type, because PostgreSQL cannot compare, for example, a {@code uuid} with text.
  */
 public final class PostgreSqlDialect implements Dialect {
+    /** Lists the columns that PostgreSQL can store out of line, if it has stored much there. */
+    private static final String TOASTED_COLUMNS = """
+            WITH RECURSIVE part (id) AS (
+              SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
+            SELECT quote_ident(attname) FROM pg_attribute
+            WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped AND attstorage IN ('x', 'e')
+              AND (SELECT sum(pg_relation_size(reltoastrelid)) FROM part JOIN pg_class ON oid = id
+                WHERE reltoastrelid <> 0) > ?""";
+
+    /** Compares the file of each locked table in the transaction's snapshot with its current file. */
+    private static final String REWRITTEN =
+            "SELECT 1 FROM pg_locks, LATERAL (SELECT relfilenode FROM pg_class WHERE oid = relation AND relkind IN ('r', 'm') OFFSET 0) c"
+                    + " WHERE pid = pg_backend_pid() AND relfilenode <> 0 AND relfilenode <> pg_relation_filenode(relation) LIMIT 1";
+
     /** Lists the tables that physically hold a table's rows, with row estimates, following partitions recursively. */
     private static final String PARTS = """
             WITH RECURSIVE part (id) AS (
@@ -275,5 +290,43 @@ public final class PostgreSqlDialect implements Dialect {
     @Override
     public String timestampType() {
         return "TIMESTAMPTZ";
+    }
+
+    @Override
+    public RowLocking locking() {
+        return RowLocking.POSTGRESQL;
+    }
+
+    @Override
+    public String deleteWithLimitSql(String table, String where, long limit) {
+        // PostgreSQL has no DELETE … LIMIT. A ctid is unique only within a partition, so tableoid is compared too.
+        return "WITH freno_rows AS (SELECT tableoid AS part, ctid AS address FROM " + table + " WHERE " + where
+                + " LIMIT " + limit + ") DELETE FROM " + table
+                + " WHERE ctid = ANY (ARRAY(SELECT address FROM freno_rows))"
+                + " AND ((tableoid, ctid) IN (SELECT * FROM freno_rows)) IS TRUE";
+    }
+
+    @Override
+    public void disableParallelWorkers(Connection connection) throws SQLException {
+        Sql.execute(connection, "SET LOCAL max_parallel_workers_per_gather = 0");
+    }
+
+    @Override
+    public boolean implementsForeignKeysAsTriggers() {
+        return true;
+    }
+
+    @Override
+    public boolean wasTableRewrittenSinceSnapshot(Connection connection) throws SQLException {
+        return !Sql.queryString(connection, REWRITTEN).isEmpty();
+    }
+
+    @Override
+    public Map<String, String> findLargeColumns(Connection connection, String table, long harmlessBytes)
+            throws SQLException {
+        Map<String, String> functions = new LinkedHashMap<>();
+        Sql.queryColumn(connection, TOASTED_COLUMNS, table, table, harmlessBytes)
+                .forEach(column -> functions.put(column, "pg_column_size"));
+        return functions;
     }
 }

@@ -27,11 +27,6 @@ public final class TableDefinitions {
                 relrowsecurity)
             FROM part, LATERAL (SELECT relispartition, relrowsecurity FROM pg_class WHERE oid = id OFFSET 0) c ORDER BY id""";
 
-    /** Compares the file of each locked table in the transaction's snapshot with its current file. */
-    private static final String REWRITTEN =
-            "SELECT 1 FROM pg_locks, LATERAL (SELECT relfilenode FROM pg_class WHERE oid = relation AND relkind IN ('r', 'm') OFFSET 0) c"
-                    + " WHERE pid = pg_backend_pid() AND relfilenode <> 0 AND relfilenode <> pg_relation_filenode(relation) LIMIT 1";
-
     private static final String MYSQL = """
             SELECT CONCAT_WS(' ', table_name, ordinal_position, column_name, column_type, extra) AS line
             FROM information_schema.columns WHERE table_schema = ? AND table_name = ?""";
@@ -63,14 +58,6 @@ public final class TableDefinitions {
         }
         Collections.sort(lines);
         return lines;
-    }
-
-    /**
-     * Returns whether a table that the open PostgreSQL transaction has used was rewritten after the transaction's
-     * snapshot was taken. After {@code ALTER TABLE … TYPE}, for example, such a table looks empty in that snapshot.
-     */
-    public static boolean wasRewrittenSinceSnapshot(Connection connection) throws SQLException {
-        return !Sql.queryString(connection, REWRITTEN).isEmpty();
     }
 
     /** Returns MySQL's counters of the statements that can create a foreign key. They count a statement when it begins. */

@@ -439,4 +439,8 @@ public final class TableKey {
     public static String commaSeparatedColumns(List<Column> columns, Function<Column, String> part) {
         return columns.stream().map(part).collect(Collectors.joining(", "));
     }
+
+    public Dialect dialect() {
+        return dialect;
+    }
 }

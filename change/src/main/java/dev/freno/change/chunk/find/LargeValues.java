@@ -10,14 +10,11 @@ import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.table.ChunkRows;
-import dev.freno.change.table.PostgreSqlDialect;
+import dev.freno.change.table.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -29,25 +26,6 @@ import java.util.stream.Collectors;
  */
 public final class LargeValues {
     static final long MAX_CHUNK_BYTES = 16L << 20;
-
-    private static final Set<String> LARGE_TYPES = Set.of("mediumblob", "longblob", "mediumtext", "longtext", "json");
-
-    /** These types hold up to 64 kB, but usually short texts. They count only if the table's rows are long on average. */
-    private static final Set<String> MEDIUM_TYPES = Set.of("blob", "text");
-
-    private static final String LOGS_WHOLE_ROWS =
-            "SELECT @@log_bin AND @@sql_log_bin AND @@binlog_format <> 'STATEMENT' AND @@binlog_row_image = 'FULL'";
-
-    private static final int LONG_ROW_BYTES = 256;
-
-    /** Lists the columns that PostgreSQL can store out of line, if it has stored much there. */
-    private static final String TOASTED_COLUMNS = """
-            WITH RECURSIVE part (id) AS (
-              SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
-            SELECT quote_ident(attname) FROM pg_attribute
-            WHERE attrelid = to_regclass(?) AND attnum > 0 AND NOT attisdropped AND attstorage IN ('x', 'e')
-              AND (SELECT sum(pg_relation_size(reltoastrelid)) FROM part JOIN pg_class ON oid = id
-                WHERE reltoastrelid <> 0) > ?""";
 
     private final TransactionRunner transactions;
     private final ChangePlan plan;
@@ -65,15 +43,14 @@ public final class LargeValues {
     }
 
     private String buildRowBytes(Connection connection) throws SQLException {
-        boolean isPostgres = transactions.dialect() instanceof PostgreSqlDialect;
-        Map<String, String> sizeFunctions = isPostgres ? findPostgresColumns(connection) : findMySqlColumns(connection);
+        Dialect dialect = transactions.dialect();
+        Map<String, String> sizeFunctions =
+                dialect.findLargeColumns(connection, plan.key().table(), MAX_CHUNK_BYTES);
         if (sizeFunctions.isEmpty()) {
             return "";
         }
         boolean writesWholeRows = plan.kind() instanceof JobKind.Move
-                || (!isPostgres
-                        && plan.tables().contains(plan.key().table())
-                        && Sql.queryString(connection, LOGS_WHOLE_ROWS).equals("1"));
+                || (plan.tables().contains(plan.key().table()) && dialect.logsWholeRows(connection));
         List<String> columns = List.copyOf(sizeFunctions.keySet());
         String expression = (writesWholeRows ? columns : plan.columnsToDetectProcessedRows(columns))
                 .stream()
@@ -84,33 +61,6 @@ public final class LargeValues {
                         connection,
                         "SELECT " + expression + " FROM " + plan.key().table() + " LIMIT 0");
         return isReadable ? expression : "";
-    }
-
-    /** Returns the function that measures each large column, by quoted column name. */
-    private Map<String, String> findPostgresColumns(Connection connection) throws SQLException {
-        String table = plan.key().table();
-        Map<String, String> functions = new LinkedHashMap<>();
-        Sql.queryColumn(connection, TOASTED_COLUMNS, table, table, MAX_CHUNK_BYTES)
-                .forEach(column -> functions.put(column, "pg_column_size"));
-        return functions;
-    }
-
-    private Map<String, String> findMySqlColumns(Connection connection) throws SQLException {
-        String table = plan.key().table();
-        Map<String, String> types = new TreeMap<>();
-        transactions
-                .dialect()
-                .declaredColumnTypes(connection, table)
-                .forEach((column, type) -> types.put(column, type.name()));
-        boolean hasLongRows = types.values().stream().anyMatch(MEDIUM_TYPES::contains)
-                && transactions.dialect().averageRowBytes(connection, table) >= LONG_ROW_BYTES;
-        Map<String, String> functions = new LinkedHashMap<>();
-        types.forEach((column, type) -> {
-            if (LARGE_TYPES.contains(type) || (hasLongRows && MEDIUM_TYPES.contains(type))) {
-                functions.put(column, type.equals("json") ? "JSON_STORAGE_SIZE" : "LENGTH");
-            }
-        });
-        return functions;
     }
 
     /** Returns the chunker's next chunk, with fewer than the wanted rows if those hold too many bytes. */

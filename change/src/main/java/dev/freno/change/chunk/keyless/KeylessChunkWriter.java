@@ -8,12 +8,10 @@ import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.plan.JobKind;
 import dev.freno.change.plan.RepeatSafety.DoneMark;
 import dev.freno.change.sql.JobStoppedException;
-import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.table.ChunkRows.ByCondition;
 import dev.freno.change.table.Dialect;
-import dev.freno.change.table.PostgreSqlDialect;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -97,19 +95,7 @@ final class KeylessChunkWriter implements ChunkWriter {
                 new Condition(matching.from() + " WHERE (" + matching.where() + ") AND " + rows.sql(), rows.values());
         String select =
                 "SELECT 1 FROM " + query.sql() + " LIMIT " + (chosen.limit() > 0 ? chosen.limit() : Integer.MAX_VALUE);
-        // In a SET statement, InnoDB also locks the rows that subqueries read, so that the count remains true.
-        String count = "SELECT COUNT(*) FROM (" + select + (dialect instanceof PostgreSqlDialect ? "" : " FOR UPDATE")
-                + ") chosen";
-        String counted;
-        if (dialect instanceof PostgreSqlDialect) {
-            counted = Sql.queryString(connection, count, query.values().toArray());
-        } else {
-            Sql.execute(
-                    connection,
-                    "SET @freno_matches = (" + count + ")",
-                    query.values().toArray());
-            counted = Sql.queryString(connection, "SELECT @freno_matches");
-        }
-        return moves.move(connection, chosen, query, Long.parseLong(counted));
+        long count = dialect.locking().countRowsToChange(connection, new Condition(select, query.values()));
+        return moves.move(connection, chosen, query, count);
     }
 }

@@ -6,7 +6,6 @@ import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.table.ChunkRows;
-import dev.freno.change.table.PostgreSqlDialect;
 import dev.freno.change.table.RowKey;
 import java.sql.SQLException;
 import java.util.List;
@@ -46,7 +45,7 @@ public final class CandidateFilter {
         if (matching == null
                 || !plan.key().isUnique()
                 || !matching.analysis().isUnaffectedByOwnWrites()
-                || transactions.dialect() instanceof PostgreSqlDialect
+                || !transactions.dialect().locking().locksRowsThatAreRead()
                 || (chunksToFilter == 0 && !transactions.locksExaminedRows(needsRepeatableRead))) {
             return candidates;
         }

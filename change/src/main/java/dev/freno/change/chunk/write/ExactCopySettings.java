@@ -7,7 +7,6 @@ import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.table.Dialect;
-import dev.freno.change.table.PostgreSqlDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -40,7 +39,7 @@ final class ExactCopySettings {
 
     ExactCopySettings(Dialect dialect, ChangePlan plan) {
         this.plan = plan;
-        this.isNeeded = !(dialect instanceof PostgreSqlDialect)
+        this.isNeeded = dialect.mayAdjustInsertedValues()
                 && copiesColumnsUnchanged(plan.statements().get(0));
     }
 

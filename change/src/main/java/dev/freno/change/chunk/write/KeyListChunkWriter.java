@@ -9,7 +9,6 @@ import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.table.ChunkRows;
-import dev.freno.change.table.PostgreSqlDialect;
 import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
 import java.math.BigInteger;
@@ -81,7 +80,7 @@ public final class KeyListChunkWriter implements ChunkWriter {
     @Override
     public Result writeChunk(Connection connection, Request request) throws SQLException {
         ConditionAnalysis analysis = matching.analysis();
-        boolean canTestOnce = !(transactions.dialect() instanceof PostgreSqlDialect)
+        boolean canTestOnce = transactions.dialect().locking().locksRowsThatAreRead()
                 && !analysis.isNondeterministic()
                 && !analysis.hasSideEffects();
         return canTestOnce && easyChunks >= easyChunksNeeded
@@ -163,7 +162,7 @@ public final class KeyListChunkWriter implements ChunkWriter {
             checksum = checksum.subtract(checksums.computeForAffectedRows(connection, rows));
         }
         transactions.restoreChunkTimeouts();
-        if (transactions.dialect() instanceof PostgreSqlDialect) {
+        if (transactions.dialect().locking().failsOnRowsChangedSinceSnapshot()) {
             // In REPEATABLE READ, this fails if another session has changed one of the rows since the snapshot.
             selector.lockRows(connection, "TRUE", rows);
         } else {

@@ -13,7 +13,6 @@ import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.Dialect;
-import dev.freno.change.table.PostgreSqlDialect;
 import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableRowCount;
 import java.sql.Connection;
@@ -79,7 +78,7 @@ public final class LockingChunkWriter implements ChunkWriter {
         // InnoDB has gap locks only at this level, and only a gap lock keeps a child row from being inserted.
         boolean needsGapLocks = plan.kind() instanceof JobKind.Move move
                 && !move.foreignKeys().cascades().isEmpty()
-                && !(dialect instanceof PostgreSqlDialect);
+                && dialect.locking().locksRowsThatAreRead();
         return plan.readsOtherRows()
                 || needsGapLocks
                 || (!selector.canLockRows() && !testsConditionAgain())
@@ -182,15 +181,12 @@ public final class LockingChunkWriter implements ChunkWriter {
     private void requireNoCascadingChildren(Connection connection, ArchiveMoveForeignKeys move, ChunkRows rows)
             throws SQLException {
         Condition parents = plan.key().of("parent.").chunkCondition(rows);
-        boolean isPostgres = dialect instanceof PostgreSqlDialect;
         for (ForeignKey key : move.cascades()) {
             String join = IntStream.range(0, key.columns().size())
                     .mapToObj(i -> "child." + key.columns().get(i) + " = parent."
                             + key.parentColumns().get(i))
                     .collect(Collectors.joining(" AND "));
-            String select = "SELECT 1 FROM " + plan.key().table()
-                    + (isPostgres ? " parent JOIN " : " parent STRAIGHT_JOIN ") + key.child() + " child ON " + join
-                    + " WHERE " + parents.sql() + " LIMIT 1" + (isPostgres ? "" : " LOCK IN SHARE MODE");
+            String select = dialect.locking().findChildRowSql(plan.key().table(), key.child(), join, parents.sql());
             if (!Sql.queryString(connection, select, parents.values().toArray()).isEmpty()) {
                 throw new JobStoppedException("rolled back, because the foreign key " + key.name()
                         + " would delete rows of " + key.child().replace("`", "")

@@ -8,8 +8,8 @@ import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.table.ChunkRows;
-import dev.freno.change.table.PostgreSqlDialect;
 import dev.freno.change.table.RowKey;
+import dev.freno.change.table.RowLocking;
 import dev.freno.change.table.TableKey;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -79,24 +79,16 @@ public final class RowLockProbe {
 
     private boolean isProbePossible(Connection connection) throws SQLException {
         String table = plan.key().table();
-        // Only MariaDB allows a lock timeout of 0, and then fails with error 1180 instead of skipping a locked row.
-        if (!isPostgres()
-                && Sql.queryString(connection, "SELECT @@innodb_lock_wait_timeout")
-                        .equals("0")) {
-            statementPrefix = "SET STATEMENT innodb_lock_wait_timeout = 1 FOR ";
-        }
+        RowLocking locking = transactions.dialect().locking();
+        statementPrefix = locking.prefixForSkipLocked(connection);
         // On PostgreSQL, a copy does not wait for locks on the rows that it reads.
-        return (!isPostgres() || plan.tables().contains(table))
+        return (locking.locksRowsThatAreRead() || plan.tables().contains(table))
                 && transactions.dialect().canLockRows(connection, table)
                 && Sql.isStatementAllowed(connection, "SELECT 1 FROM " + table + " LIMIT 0" + lockClause());
     }
 
     private String lockClause() {
-        return (isPostgres() && !plan.isDelete() ? " FOR NO KEY UPDATE" : " FOR UPDATE") + " SKIP LOCKED";
-    }
-
-    private boolean isPostgres() {
-        return transactions.dialect() instanceof PostgreSqlDialect;
+        return transactions.dialect().locking().lockClause(plan.isDelete()) + " SKIP LOCKED";
     }
 
     private Set<RowKey> selectKeys(Connection connection, ChunkRows rows, String lock) throws SQLException {

@@ -72,7 +72,8 @@ public final class RowSelector {
     }
 
     private boolean needsLockingTest() {
-        return matching.analysis().readsOtherRows() && !plan.statements().get(0).isPostgres();
+        return matching.analysis().readsOtherRows()
+                && plan.key().dialect().locking().locksRowsThatAreRead();
     }
 
     /**
@@ -119,14 +120,6 @@ public final class RowSelector {
         return selectKeys(connection, condition, candidates, canLock ? lockClause() : "");
     }
 
-    /**
-     * Returns the lock that the plain statement takes. On PostgreSQL, an update does not conflict with a transaction that
-     * inserts a child row. {@code FOR UPDATE} would wait for that transaction, and then not see its row.
-     */
-    private String lockClause() {
-        return plan.statements().get(0).isPostgres() && !matching.deletesRows() ? " FOR NO KEY UPDATE" : " FOR UPDATE";
-    }
-
     /** Returns those of the given keys whose rows match a condition in the transaction's snapshot. */
     public List<RowKey> selectMatchingKeys(Connection connection, String condition, List<RowKey> keys)
             throws SQLException {
@@ -147,5 +140,9 @@ public final class RowSelector {
             }
         }
         return keys;
+    }
+
+    private String lockClause() {
+        return plan.key().dialect().locking().lockClause(matching.deletesRows());
     }
 }

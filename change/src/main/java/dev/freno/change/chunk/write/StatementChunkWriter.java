@@ -156,7 +156,9 @@ public final class StatementChunkWriter implements ChunkWriter {
         try (PreparedStatement prepared = plan.key().prepareChunkStatement(connection, "", statement, rows)) {
             if (!prepared.execute()) {
                 int changed = prepared.getUpdateCount();
-                if (plan.isDelete() && !statement.tokenEquals(0, "DELETE") && !statement.syntax.isPostgres) {
+                if (plan.isDelete()
+                        && !statement.tokenEquals(0, "DELETE")
+                        && plan.key().dialect().mayAdjustInsertedValues()) {
                     failOnTruncatedValues(prepared.getWarnings());
                 }
                 return changed;

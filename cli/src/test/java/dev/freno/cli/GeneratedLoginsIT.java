@@ -296,7 +296,7 @@ class GeneratedLoginsIT {
             return parseSession(Sql.queryString(session, PostgresLoginGenerator.SESSION_QUERY));
         }
         return parseSession(Sql.queryString(session, MySqlLoginGenerator.SESSION_QUERIES.getFirst()) + " "
-                + Database.queryVariable(session, MySqlLoginGenerator.SESSION_QUERIES.getLast()));
+                + Sql.queryLastColumn(session, MySqlLoginGenerator.SESSION_QUERIES.getLast()));
     }
 
     private static List<String> parseSession(String output) {

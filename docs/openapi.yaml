@@ -756,6 +756,7 @@ components:
         summary: Files that the web page and the manual load, such as scripts and images.
         responses:
           '200': {description: The file}
+          '301': {description: This page of the manual has moved}
           '304': {description: The browser's cached copy is up to date}
           '404': {description: There is no file with this name}
 

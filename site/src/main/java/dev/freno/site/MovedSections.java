@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.commonmark.node.HtmlBlock;
@@ -13,61 +14,96 @@ import org.commonmark.node.Paragraph;
 import org.commonmark.node.Text;
 
 /**
- * Keeps old links working after a section or a whole page has moved. The old page gets a hidden element with the old
- * anchor, which contains a link to the new place. {@code moved.js} follows that link; without JavaScript, the style
- * sheet shows it. A page that no longer exists is replaced by one that has only such links.
+ * Keeps old links working after a section or a whole page has moved.
+ *
+ * <p>A browser does not send the anchor of a link, so only the browser can forward a section. The old page gets a
+ * hidden element with the old anchor, which contains a link to the new place. {@code moved.js} follows that link;
+ * without JavaScript, the style sheet shows it.
+ *
+ * <p>A removed page becomes an HTTP redirect: {@code archive#read} leads to {@code move?from=archive#read}. The hidden
+ * elements are then on the new page, with ids such as {@code archive/read}, and {@code archive/} for the page's top.
  */
 final class MovedSections {
     /**
      * Each line has the old and the new place, such as {@code change.md#each-night nightly-purge.md}. The line of a
-     * removed page, such as {@code archive.md move.md#archive-to-a-file}, comes before the lines of its sections.
+     * removed page, such as {@code archive.md move.md#archive-to-a-file}, comes before the lines of its sections. A
+     * section that has the same anchor on that new page needs no line.
      */
     static final String LIST = "site/moved-sections.txt";
 
-    /** A removed page leaves a file with this title and a link, for the links that lead into the repository. */
-    private static final String MOVED_TITLE = "This page has moved";
+    private final Map<String, MarkdownDocument> documents;
+    private final Map<ManualPage, ManualPage> redirects = new LinkedHashMap<>();
+    private final List<ManualPage> standIns = new ArrayList<>();
 
-    private MovedSections() {}
+    private MovedSections(Map<String, MarkdownDocument> documents) {
+        this.documents = documents;
+    }
 
-    /**
-     * Appends the links to the old pages, and adds a document for each removed page. Call this before
-     * {@link LinkRewriter}, which then checks the links.
-     *
-     * @return the pages that stand in for the removed ones, which belong neither in the navigation nor in the search
-     */
-    static List<ManualPage> addForwardingLinks(Path checkout, Map<String, MarkdownDocument> documents)
-            throws IOException {
+    /** Appends the hidden links to the documents. Call this before {@link LinkRewriter}, which checks the links. */
+    static MovedSections addForwardingLinks(Path checkout, Map<String, MarkdownDocument> documents) throws IOException {
         Path list = checkout.resolve(LIST);
-        List<ManualPage> removedPages = new ArrayList<>();
+        MovedSections moved = new MovedSections(documents);
         for (String line : Files.exists(list) ? Files.readAllLines(list) : List.<String>of()) {
             String[] places = line.split(" ", -1);
             if (places.length != 2) {
                 throw new IllegalArgumentException(LIST + " has a line without an old and a new place: " + line);
             }
             String[] pageAndAnchor = places[0].split("#", 2);
-            String file = "docs/" + pageAndAnchor[0];
-            MarkdownDocument oldPage = documents.get(file);
             if (pageAndAnchor.length == 1) {
-                if (oldPage == null || !oldPage.title().equals(MOVED_TITLE)) {
-                    throw new IllegalArgumentException(file + " needs the title \"" + MOVED_TITLE + "\", because "
-                            + LIST + " has the line " + line);
-                }
-                MarkdownDocument standIn = MarkdownDocument.parse(file, "# " + MOVED_TITLE);
-                appendForwardingLink(standIn.tree(), "class=\"moved-page\"", places[1]);
-                documents.put(file, standIn);
-                removedPages.add(new ManualPage("", file, ""));
-                continue;
+                moved.forwardPage(pageOf(places[0]), places[1]);
+            } else {
+                moved.forwardSection(pageOf(places[0]), pageAndAnchor[1], places[1]);
             }
-            String anchor = pageAndAnchor[1];
-            if (oldPage == null) {
-                throw new IllegalArgumentException(LIST + " has a line that names no section of a page: " + line);
-            }
-            if (oldPage.sections().stream().anyMatch(section -> section.anchor().equals(anchor))) {
-                throw new IllegalArgumentException(LIST + " names a section that has not moved: " + line);
-            }
-            appendForwardingLink(oldPage.tree(), "class=\"moved\" id=\"" + anchor + "\"", places[1]);
         }
-        return removedPages;
+        return moved;
+    }
+
+    /**
+     * Returns the pages whose text has left the site, for example for {@code ARCHITECTURE.md}. They only name the new
+     * file, and belong neither in the navigation nor in the search.
+     */
+    List<ManualPage> standIns() {
+        return List.copyOf(standIns);
+    }
+
+    /** Returns a line for each redirect, with the former file and the new relative URL. */
+    List<String> redirectLines() {
+        List<String> lines = new ArrayList<>();
+        redirects.forEach(
+                (from, to) -> lines.add(from.urlSlug() + ".html " + to.urlSlug() + "?from=" + from.urlSlug()));
+        return lines;
+    }
+
+    private void forwardPage(ManualPage oldPage, String newPlace) {
+        if (documents.containsKey(oldPage.file())) {
+            throw new IllegalArgumentException("delete " + oldPage.file() + ", because " + LIST + " redirects it");
+        }
+        if (newPlace.startsWith("../")) {
+            MarkdownDocument standIn = MarkdownDocument.parse(oldPage.file(), "# This page has moved");
+            appendForwardingLink(standIn.tree(), "class=\"moved-page\"", newPlace);
+            documents.put(oldPage.file(), standIn);
+            standIns.add(oldPage);
+        } else {
+            redirects.put(oldPage, pageOf(newPlace));
+            forwardSection(oldPage, "", newPlace);
+        }
+    }
+
+    private void forwardSection(ManualPage oldPage, String anchor, String newPlace) {
+        String file = redirects.getOrDefault(oldPage, oldPage).file();
+        String id = redirects.containsKey(oldPage) ? oldPage.urlSlug() + "/" + anchor : anchor;
+        MarkdownDocument document = documents.get(file);
+        if (document == null) {
+            throw new IllegalArgumentException(LIST + " names " + file + ", which is not there");
+        }
+        if (document.sections().stream().anyMatch(section -> section.anchor().equals(id))) {
+            throw new IllegalArgumentException(LIST + " names a section that has not moved: " + file + "#" + id);
+        }
+        appendForwardingLink(document.tree(), "class=\"moved\" id=\"" + id + "\"", newPlace);
+    }
+
+    private static ManualPage pageOf(String place) {
+        return new ManualPage("", "docs/" + place.split("#", 2)[0], "");
     }
 
     private static void appendForwardingLink(Node page, String attributes, String newPlace) {

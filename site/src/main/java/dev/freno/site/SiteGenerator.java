@@ -17,7 +17,10 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Generates the manual's website from a checkout into a folder, and lists the files in {@code files.txt}. */
+/**
+ * Generates the manual's website from a checkout into a folder. A node serves the files that {@code files.txt} lists
+ * there, and the redirects in {@code redirects.txt}.
+ */
 public final class SiteGenerator {
     /** Matches text that the site leaves out: the reader of a running node's manual need not build freno. */
     private static final Pattern CHECKOUT_ONLY =
@@ -55,8 +58,8 @@ public final class SiteGenerator {
         documents.put(
                 ManualPage.ROUTES,
                 MarkdownDocument.parse(ManualPage.ROUTES, new HttpApiReferencePage(routes).toMarkdown()));
-        List<ManualPage> removedPages = MovedSections.addForwardingLinks(checkout, documents);
-        rewriteAndCheckLinks(documents, removedPages);
+        MovedSections moved = MovedSections.addForwardingLinks(checkout, documents);
+        rewriteAndCheckLinks(documents, moved.standIns());
 
         Files.createDirectories(target.resolve("above"));
         for (String file : listOutputFiles()) {
@@ -65,7 +68,8 @@ public final class SiteGenerator {
                 Files.delete(target.resolve(file));
             }
         }
-        writePages(documents, removedPages);
+        writePages(documents, moved.standIns());
+        Files.write(target.resolve("redirects.txt"), moved.redirectLines());
         Files.writeString(target.resolve("openapi.json"), JsonMapper.shared().writeValueAsString(routes));
         for (Path image : listFolder(checkout.resolve("docs/images"))) {
             Files.write(target.resolve(image.getFileName()), Files.readAllBytes(image));
@@ -141,7 +145,7 @@ public final class SiteGenerator {
         try (Stream<Path> files = Files.walk(target)) {
             return files.filter(Files::isRegularFile)
                     .map(file -> target.relativize(file).toString())
-                    .filter(name -> !name.equals("files.txt"))
+                    .filter(name -> !name.equals("files.txt") && !name.equals("redirects.txt"))
                     .sorted()
                     .toList();
         }

@@ -32,15 +32,25 @@ class PublishedManualTest {
         List<String> missing = new ArrayList<>();
         for (String line : lines) {
             List<String> words = List.of(line.split(" "));
-            String html = Files.readString(pages.resolve(words.getFirst() + ".html"));
+            String html = readPageAfterRedirect(words.getFirst());
             words.stream()
                     .skip(1)
                     .filter(anchor -> !html.contains(" id=\"" + anchor + "\""))
+                    .filter(anchor -> !html.contains(" id=\"" + words.getFirst() + "/" + anchor + "\""))
                     .forEach(anchor -> missing.add(words.getFirst() + ".md#" + anchor));
         }
 
         assertThat(lines).hasSizeGreaterThan(25);
         assertThat(missing).as("add these sections to " + MovedSections.LIST).isEmpty();
+    }
+
+    private static String readPageAfterRedirect(String name) throws IOException {
+        String newName = Files.readAllLines(pages.resolve("redirects.txt")).stream()
+                .filter(line -> line.startsWith(name + ".html "))
+                .map(line -> line.substring(line.indexOf(' ') + 1, line.indexOf('?')))
+                .findFirst()
+                .orElse(name);
+        return Files.readString(pages.resolve(newName + ".html"));
     }
 
     @Test

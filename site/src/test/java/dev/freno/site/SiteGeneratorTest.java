@@ -93,13 +93,13 @@ class SiteGeneratorTest {
     void removedPageForwardsToItsNewPlace() throws IOException {
         Files.createDirectories(checkout.resolve("site"));
         write(MovedSections.LIST, "access.md security.md\naccess.md#logins security.md#who-may\n");
-        assertThatThrownBy(() -> page("access.html")).hasMessageContaining("docs/access.md needs the title");
-        write("docs/access.md", "# This page has moved\n\nSee [Security](security.md).\n");
+        write("docs/access.md", "# Access\n");
+        assertThatThrownBy(() -> page("index.html")).hasMessageContaining("delete docs/access.md");
+        Files.delete(checkout.resolve("docs/access.md"));
 
-        assertThat(page("access.html"))
-                .contains(
-                        "<div class=\"moved-page\">\n<p><a href=\"../docs/security\">",
-                        "<div class=\"moved\" id=\"logins\">\n<p><a href=\"../docs/security#who-may\">");
+        assertThat(page("redirects.txt")).isEqualTo("access.html security?from=access\n");
+        assertThat(page("security.html"))
+                .contains("<div class=\"moved\" id=\"access/logins\">\n<p><a href=\"../docs/security#who-may\">");
         assertThat(page("search.json")).doesNotContain("access");
 
         write("docs/http.md", "# HTTP\n\n[a](access.md)\n");

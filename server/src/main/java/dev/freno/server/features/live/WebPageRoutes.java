@@ -11,6 +11,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,12 +64,30 @@ final class WebPageRoutes {
     private record StaticFile(
             String type, Buffer plain, @Nullable Buffer gzipped, String etag) {}
 
+    /** The new URLs of the manual's former pages, which are loaded at the first request for the manual. */
+    private static final class ManualRedirects {
+        static final Map<String, String> URL_BY_FILE = readManualList("redirects.txt").stream()
+                .map(line -> line.split(" ", 2))
+                .collect(Collectors.toUnmodifiableMap(words -> words[0], words -> words[1]));
+    }
+
     HttpAnswer servePageFile(RouteRequest call, String name) throws RequestRejectedException {
         return serveStaticFile(call, PAGE, name);
     }
 
     HttpAnswer serveManualFile(RouteRequest call, String name) throws RequestRejectedException {
-        return serveStaticFile(call, DOCS, name.contains(".") ? name : name + ".html");
+        String file = name.contains(".") ? name : name + ".html";
+        String newUrl = ManualRedirects.URL_BY_FILE.get(file);
+        if (newUrl == null) {
+            return serveStaticFile(call, DOCS, file);
+        }
+        // The URL is relative, because a proxy may serve the node under any path.
+        call.context()
+                .request()
+                .response()
+                .putHeader(HttpHeaders.LOCATION, newUrl)
+                .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
+        return HttpAnswer.empty(HttpResponseStatus.MOVED_PERMANENTLY.code());
     }
 
     private HttpAnswer serveStaticFile(RouteRequest call, String folder, String name) throws RequestRejectedException {
@@ -114,15 +134,7 @@ final class WebPageRoutes {
     }
 
     private static Map<String, StaticFile> readFolder(String folder) throws IOException, NoSuchAlgorithmException {
-        List<String> names = PAGE_FILES;
-        if (folder.equals(DOCS)) {
-            // The resource files.txt lists the files of the manual. It is absent if freno was built without the manual.
-            names = WebPageRoutes.class.getResource(DOCS + "files.txt") == null
-                    ? List.of()
-                    : new String(readResource(DOCS + "files.txt"), StandardCharsets.UTF_8)
-                            .lines()
-                            .toList();
-        }
+        List<String> names = folder.equals(DOCS) ? readManualList("files.txt") : PAGE_FILES;
         Map<String, StaticFile> files = new HashMap<>();
         for (String name : names) {
             byte[] plain = readResource(folder + name);
@@ -140,6 +152,19 @@ final class WebPageRoutes {
                             HexFormat.of().formatHex(hash, 0, TAG_BYTES)));
         }
         return files;
+    }
+
+    /** Returns the lines of a list of the site's generator, or no lines if freno was built without the manual. */
+    private static List<String> readManualList(String name) {
+        try (InputStream list = WebPageRoutes.class.getResourceAsStream(DOCS + name)) {
+            return list == null
+                    ? List.of()
+                    : new String(list.readAllBytes(), StandardCharsets.UTF_8)
+                            .lines()
+                            .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static byte[] readResource(String path) throws IOException {

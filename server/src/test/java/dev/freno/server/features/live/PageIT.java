@@ -626,6 +626,11 @@ class PageIT {
             // An old link to a section that is now a page of its own.
             open(node, "docs/change#each-night");
             browser.awaitText("h1", "Purge each night");
+            // An old link to a page that is now a section, and one to a section of a removed page.
+            open(node, "docs/jdbc");
+            browser.awaitText(":target", "Change many rows");
+            open(node, "docs/group-failures.html#guarantees");
+            browser.awaitText(":target", "Guarantees");
             browser.click("header a", "Stores of this node");
             browser.awaitText("h1", "stores");
             assertThat(browser.consoleMessages()).isEmpty();

@@ -97,11 +97,11 @@ func dial(ctx context.Context, network, address string) (connection net.Conn, er
 // takes its own turns.
 type Permission struct {
 	app, store  string
-	check       string
 	wrong       error // what is wrong with the names
 	lowPriority bool
 
 	mutex       sync.Mutex
+	check       string
 	validUntil  time.Time
 	nodes       []string
 	understood  bool
@@ -131,7 +131,7 @@ type answer struct {
 	retryAfter time.Duration
 }
 
-// NewPermission asks nothing yet. A store has a name such as main1, which is short for mysql/main1, or
+// NewPermission asks nothing yet. A store has a name such as main1, or with its type, mysql/main1 or
 // postgresql/orders. If a name cannot be right, Wait returns an error at once.
 func NewPermission(app, store string) *Permission {
 	if app == "" || store == "" {
@@ -144,7 +144,7 @@ func NewPermission(app, store string) *Permission {
 	p := &Permission{
 		app:   app,
 		store: store,
-		check: fmt.Sprintf("/check/%s/%s/%s", url.PathEscape(app), url.PathEscape(kind), url.PathEscape(name)),
+		check: checkPath(app, kind, name),
 	}
 	if strings.Contains(app, "/") {
 		p.wrong = fmt.Errorf("freno: an app's name has no slash: '%s'", app)
@@ -160,6 +160,10 @@ func NewPermission(app, store string) *Permission {
 		p.nodes = []string{"http://localhost:9777"}
 	}
 	return p
+}
+
+func checkPath(app, kind, name string) string {
+	return fmt.Sprintf("/check/%s/%s/%s", url.PathEscape(app), url.PathEscape(kind), url.PathEscape(name))
 }
 
 // WithLowPriority returns a Permission that lets other apps go first.
@@ -249,7 +253,7 @@ func (p *Permission) EndTurn() {
 
 func (p *Permission) endTurn(worker string) {
 	p.mutex.Lock()
-	node, isHeld := p.nodes[0], p.turns[worker].isHeld
+	node, check, isHeld := p.nodes[0], p.check, p.turns[worker].isHeld
 	delete(p.turns, worker)
 	p.mutex.Unlock()
 	if !isHeld {
@@ -257,7 +261,7 @@ func (p *Permission) endTurn(worker string) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), timeToEndTurn)
 	defer cancel()
-	target := strings.TrimRight(node, "/") + p.check + "?worker=" + worker + "&done"
+	target := strings.TrimRight(node, "/") + check + "?worker=" + worker + "&done"
 	if request, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil); err == nil {
 		get(request)
 	}
@@ -299,6 +303,18 @@ func (p *Permission) RetryAfter(ctx context.Context) (time.Duration, error) {
 	}
 }
 
+// adoptSuggestedStore switches to the PostgreSQL store if the job has named no type, and no MySQL store has the name.
+// It returns whether the check that was sent must be repeated.
+func (p *Permission) adoptSuggestedStore(said *answer, sentCheck string) bool {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.understood || said.SuggestedStore != "postgresql/"+p.store {
+		return false
+	}
+	p.check = checkPath(p.app, "postgresql", p.store)
+	return p.check != sentCheck
+}
+
 // ask returns nil if the app may write, and asks for a turn unless worker is empty. A question that is wrong from the
 // start is an error; later on it can be mended.
 func (p *Permission) ask(ctx context.Context, worker string, wait time.Duration) (*answer, error) {
@@ -307,7 +323,7 @@ func (p *Permission) ask(ctx context.Context, worker string, wait time.Duration)
 	}
 	asked := time.Now()
 	p.mutex.Lock()
-	node := p.nodes[0]
+	node, check := p.nodes[0], p.check
 	isValid := asked.Before(p.validUntil) && (worker == "" || p.getsNoTurns)
 	delete(p.turns, worker)
 	p.mutex.Unlock()
@@ -316,13 +332,16 @@ func (p *Permission) ask(ctx context.Context, worker string, wait time.Duration)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeToAnswer+wait)
 	defer cancel()
-	target := strings.TrimRight(node, "/") + p.check + p.query(worker, wait)
+	target := strings.TrimRight(node, "/") + check + p.query(worker, wait)
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil)
 	if err != nil || !strings.HasPrefix(request.URL.Scheme, "http") || request.URL.Host == "" {
 		shown := node[strings.LastIndex(node, "@")+1:]
 		return nil, fmt.Errorf("freno: FRENO_URL has no address such as http://freno.example.com:9777: '%s'", shown)
 	}
 	said := get(request)
+	if p.adoptSuggestedStore(said, check) {
+		return p.ask(ctx, worker, wait)
+	}
 	// Round(0) removes the monotonic clock, which stands still while the machine sleeps.
 	if said.status == http.StatusOK && time.Since(asked.Round(0)) > timeToAnswer+wait {
 		said = &answer{Message: "the answer came too late"}

@@ -40,7 +40,7 @@ export class NotPermittedError extends Error {
 }
 
 /**
- * Asks whether an app may write to a store, such as main1, which is short for mysql/main1, or postgresql/orders.
+ * Asks whether an app may write to a store, such as main1, or with its type, mysql/main1 or postgresql/orders.
  * Async tasks can share it. Each task is a worker that takes its own turns.
  */
 export class Permission {
@@ -79,7 +79,7 @@ export class Permission {
     this.#store = store;
     this.#longestWait = longestWait * 1000;
     this.#priority = lowPriority ? ["p=low"] : [];
-    this.#check = ["/check", ...[app, ...names].map(encodeURIComponent)].join("/");
+    this.#check = checkPath(app, ...names);
     const urls = (process.env.FRENO_URL ?? "").split(",").filter((url) => url.trim());
     this.#nodes = (urls.length ? urls : ["http://localhost:9777"]).map(node);
   }
@@ -246,13 +246,20 @@ export class Permission {
    *
    * @param {string[]} parameters
    * @param {number} wait in whole milliseconds
+   * @returns {Promise<Answer>}
    */
   async #ask(parameters, wait) {
     const asked = performance.now();
     const query = [...parameters, ...this.#priority].join("&");
-    const target = this.#check + (query && `?${query}`);
+    const check = this.#check;
     const nodes = this.#nodes;
-    const answer = await get(nodes[0], target, MILLIS_TO_ANSWER + wait);
+    const answer = await get(nodes[0], check + (query && `?${query}`), MILLIS_TO_ANSWER + wait);
+    if (!this.#understood && answer.body.SuggestedStore === `postgresql/${this.#store}`) {
+      this.#check = checkPath(this.#app, "postgresql", this.#store);
+      if (this.#check !== check) {
+        return this.#ask(parameters, wait);
+      }
+    }
     if (WRONG_REQUEST.includes(answer.status) || ["NO_SUCH_STORE", "NO_APP"].includes(answer.body.Reason ?? "")) {
       if (!this.#understood) {
         throw new NotPermittedError(this.#sentence(answer));
@@ -306,6 +313,11 @@ export class Permission {
  */
 function claimsWith(store, claim) {
   return new Map(CLAIMS.getStore()).set(store, claim);
+}
+
+/** @param {string[]} names */
+function checkPath(...names) {
+  return ["/check", ...names.map(encodeURIComponent)].join("/");
 }
 
 /** @param {string} address */

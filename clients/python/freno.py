@@ -72,7 +72,7 @@ class _Turn(threading.local):
 
 
 class Permission:
-    """Asks whether an app may write to a store, such as main1, which is short for mysql/main1, or postgresql/orders.
+    """Asks whether an app may write to a store, such as main1, or with its type, mysql/main1 or postgresql/orders.
 
     Threads can share it. Each thread is a worker that takes its own turns.
     """
@@ -87,7 +87,7 @@ class Permission:
         if len(names) != 2 or not all(names):
             raise ValueError(f"freno: a store has a name such as main1 or postgresql/orders: '{store}'")
         self._app, self._store, self._longest_wait = app, store, longest_wait
-        self._check = "/".join(["/check", *(quote(name, safe="") for name in [app, *names])])
+        self._check = _check_path(app, *names)
         urls = [url for url in os.environ.get("FRENO_URL", "").split(",") if url.strip()]
         self._nodes = [_node(url) for url in urls or ["http://localhost:9777"]]
         self._valid_until = -math.inf
@@ -181,8 +181,12 @@ class Permission:
         """Sends one check. A question that is wrong from the start is an error; later on it can be mended."""
         asked = time.monotonic()
         query = "&".join(parameters + self._priority)
-        nodes = self._nodes
-        answer = _get(nodes[0], self._check + (query and f"?{query}"), _SECONDS_TO_ANSWER + wait)
+        nodes, check = self._nodes, self._check
+        answer = _get(nodes[0], check + (query and f"?{query}"), _SECONDS_TO_ANSWER + wait)
+        if not self._understood and answer.body.get("SuggestedStore") == f"postgresql/{self._store}":
+            self._check = _check_path(self._app, "postgresql", self._store)
+            if self._check != check:
+                return self._ask(parameters, wait)
         if answer.status == 200:
             if "TurnReuseMillis" not in answer.body:
                 self._valid_until = asked + answer.seconds_valid
@@ -206,6 +210,10 @@ class Permission:
 
     def _sentence(self, refusal: _Answer) -> str:
         return f"{self._app} must wait on {self._store}: {_why(refusal)}"
+
+
+def _check_path(*names: str) -> str:
+    return "/".join(["/check", *(quote(name, safe="") for name in names)])
 
 
 def _worker_id() -> str:

@@ -21,7 +21,7 @@ module Freno
   # The app must not write, and waiting does not help, or has taken long enough.
   class NotPermitted < StandardError; end
 
-  # Asks whether an app may write to a store, such as main1, which is short for mysql/main1, or postgresql/orders.
+  # Asks whether an app may write to a store, such as main1, or with its type, mysql/main1 or postgresql/orders.
   # Threads can share it. Each thread or fiber is a worker that takes its own turns.
   class Permission
     SECONDS_TO_ANSWER = 2
@@ -51,7 +51,7 @@ module Freno
       @app = app
       @store = store
       @longest_wait = longest_wait
-      @check = ["/check", *[app, *names].map { |name| ERB::Util.url_encode(name) }].join("/")
+      @check = check_path(app, *names)
       urls = ENV.fetch("FRENO_URL", "").split(",").map(&:strip).reject(&:empty?)
       @nodes = (urls.empty? ? ["http://localhost:9777"] : urls).map { |address| node(address) }
       @priority = low_priority ? ["p=low"] : []
@@ -113,6 +113,10 @@ module Freno
 
     def now
       Process.clock_gettime(Process::CLOCK_MONOTONIC)
+    end
+
+    def check_path(*names)
+      ["/check", *names.map { |name| ERB::Util.url_encode(name) }].join("/")
     end
 
     def node(address)
@@ -180,7 +184,12 @@ module Freno
       asked = now
       query = (parameters + @priority).join("&")
       nodes = @nodes
-      answer = get(nodes.first, query.empty? ? @check : "#{@check}?#{query}", SECONDS_TO_ANSWER + wait)
+      check = @check
+      answer = get(nodes.first, query.empty? ? check : "#{check}?#{query}", SECONDS_TO_ANSWER + wait)
+      if !@understood && answer.body["SuggestedStore"] == "postgresql/#{@store}"
+        @check = check_path(@app, "postgresql", @store)
+        return ask(parameters, wait) if @check != check
+      end
       if WRONG_REQUEST.include?(answer.status) || %w[NO_SUCH_STORE NO_APP].include?(answer.body["Reason"])
         raise NotPermitted, sentence(answer) unless @understood
       elsif [0, 404].include?(answer.status)

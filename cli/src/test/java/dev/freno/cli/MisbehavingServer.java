@@ -96,6 +96,10 @@ final class MisbehavingServer implements AutoCloseable {
         server.createContext("/later", exchange -> {
             exchange.getResponseHeaders().set("Retry-After", "17");
             String path = exchange.getRequestURI().getPath();
+            if (path.endsWith("/mysql/shop")) {
+                sendResponse(exchange, NO_STORE.replace("}", ",\"SuggestedStore\":\"postgresql/shop\"}"));
+                return;
+            }
             sendResponse(
                     exchange, path.endsWith("behind") ? BEHIND.formatted(1) : path.endsWith("nosuch") ? NO_STORE : YES);
         });
@@ -144,7 +148,10 @@ final class MisbehavingServer implements AutoCloseable {
         return url("busy/" + job);
     }
 
-    /** Returns a URL that sends {@code Retry-After: 17}, and refuses writes to the store {@code behind}. */
+    /**
+     * Returns a URL that sends {@code Retry-After: 17}, and refuses writes to the store {@code behind}. Its store
+     * {@code shop} is a PostgreSQL store.
+     */
     String retryAfterUrl() {
         return url("later");
     }

@@ -39,6 +39,11 @@ export class NotPermittedError extends Error {
   name = "NotPermittedError";
 }
 
+/** The app has been refused for longestHold seconds. A worker of a queue should put its task back. */
+export class HeldError extends NotPermittedError {
+  name = "HeldError";
+}
+
 /**
  * Asks whether an app may write to a store, such as main1, or with its type, mysql/main1 or postgresql/orders.
  * Async tasks can share it. Each task is a worker that takes its own turns.
@@ -47,6 +52,7 @@ export class Permission {
   #app;
   #store;
   #longestWait;
+  #longestHold;
   #check;
   #nodes;
   #validUntil = -Infinity;
@@ -61,10 +67,11 @@ export class Permission {
   /**
    * @param {string} app
    * @param {string} store
-   * @param {{ longestWait?: number, lowPriority?: boolean }} [options] after longestWait, in seconds, wait() throws a
-   *   NotPermittedError. With lowPriority, other apps go first
+   * @param {{ longestWait?: number, longestHold?: number, lowPriority?: boolean }} [options] after longestWait, in
+   *   seconds, wait() throws a NotPermittedError. After longestHold seconds of refusals, it throws a HeldError; waiting
+   *   for a turn does not count as a refusal. With lowPriority, other apps go first
    */
-  constructor(app, store, { longestWait = Infinity, lowPriority = false } = {}) {
+  constructor(app, store, { longestWait = Infinity, longestHold = Infinity, lowPriority = false } = {}) {
     const names = store.includes("/") ? store.split("/") : ["mysql", store];
     if (!app || !store) {
       throw new TypeError("freno: an app and a store need a name");
@@ -78,6 +85,7 @@ export class Permission {
     this.#app = app;
     this.#store = store;
     this.#longestWait = longestWait * 1000;
+    this.#longestHold = longestHold * 1000;
     this.#priority = lowPriority ? ["p=low"] : [];
     this.#check = checkPath(app, ...names);
     const urls = (process.env.FRENO_URL ?? "").split(",").filter((url) => url.trim());
@@ -184,12 +192,13 @@ export class Permission {
       return;
     }
     const end = performance.now() + this.#longestWait;
+    let heldSince = performance.now();
     let isFirst = true;
     for (let asked = performance.now(); asked < end; asked = performance.now()) {
       const wait = Math.ceil(Math.min(MILLIS_PER_QUESTION, end - asked));
       const refusal = await this.#askForTurn(worker, wait);
       if (!refusal) {
-        if (!isFirst) this.#tell(null);
+        if (!isFirst || this.#longestHold < Infinity) this.#tell(null); // an earlier call may have thrown a HeldError
         return;
       }
       // A first refusal that comes early is retried at once, perhaps on the next node.
@@ -200,6 +209,11 @@ export class Permission {
         await sleep(Math.max(0, Math.min(asked + interval, end) - performance.now()));
       }
       isFirst = false;
+      if (refusal.body.Reason === "NO_TURN") {
+        heldSince = performance.now();
+      } else if (performance.now() - heldSince >= this.#longestHold) {
+        throw new HeldError(this.#sentence(refusal));
+      }
     }
     const refusal = await this.#checkPlainly(); // the lack of a turn alone must not fail the job
     if (refusal) {

@@ -49,6 +49,10 @@ class NotPermitted(Exception):
     """The app must not write, and waiting does not help, or has taken long enough."""
 
 
+class Held(NotPermitted):
+    """The app has been refused for longest_hold seconds. A worker of a queue should put its task back."""
+
+
 class _Answer(NamedTuple):
     status: int
     retry_after: str
@@ -77,8 +81,19 @@ class Permission:
     Threads can share it. Each thread is a worker that takes its own turns.
     """
 
-    def __init__(self, app: str, store: str, longest_wait: float = math.inf, *, low_priority: bool = False) -> None:
-        """After longest_wait, in seconds, wait() raises NotPermitted. With low_priority, other apps go first."""
+    def __init__(
+        self,
+        app: str,
+        store: str,
+        longest_wait: float = math.inf,
+        *,
+        longest_hold: float = math.inf,
+        low_priority: bool = False,
+    ) -> None:
+        """After longest_wait, in seconds, wait() raises NotPermitted. With low_priority, other apps go first.
+
+        After longest_hold seconds of refusals, wait() raises Held. Waiting for a turn does not count as a refusal.
+        """
         names = store.split("/") if "/" in store else ["mysql", store]
         if not app or not store:
             raise ValueError("freno: an app and a store need a name")
@@ -86,7 +101,7 @@ class Permission:
             raise ValueError(f"freno: an app's name has no slash: '{app}'")
         if len(names) != 2 or not all(names):
             raise ValueError(f"freno: a store has a name such as main1 or postgresql/orders: '{store}'")
-        self._app, self._store, self._longest_wait = app, store, longest_wait
+        self._app, self._store, self._longest_wait, self._longest_hold = app, store, longest_wait, longest_hold
         self._check = _check_path(app, *names)
         urls = [url for url in os.environ.get("FRENO_URL", "").split(",") if url.strip()]
         self._nodes = [_node(url) for url in urls or ["http://localhost:9777"]]
@@ -105,17 +120,22 @@ class Permission:
         if self._turn.is_reusable():
             return
         end = time.monotonic() + self._longest_wait
+        held_since = time.monotonic()
         is_first = True
         while (asked := time.monotonic()) < end:
             wait = min(_SECONDS_PER_QUESTION, end - asked)
             refusal = self._ask_for_turn(wait)
             if refusal is None:
-                if not is_first:
+                if not is_first or self._longest_hold < math.inf:  # an earlier call may have ended with Held
                     self._tell(None)
                 return
             if not is_first or time.monotonic() - asked >= wait:  # else retry at once, perhaps on the next node
                 self._pause_after(refusal, asked, end)
             is_first = False
+            if refusal.body.get("Reason") == "NO_TURN":
+                held_since = time.monotonic()
+            elif time.monotonic() - held_since >= self._longest_hold:
+                raise Held(self._sentence(refusal))
         refusal = self._check_plainly()  # the lack of a turn alone must not fail the job
         if refusal:
             raise NotPermitted(self._sentence(refusal))

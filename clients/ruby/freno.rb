@@ -21,6 +21,9 @@ module Freno
   # The app must not write, and waiting does not help, or has taken long enough.
   class NotPermitted < StandardError; end
 
+  # The app has been refused for longest_hold seconds. A worker of a queue should put its task back.
+  class Held < NotPermitted; end
+
   # Asks whether an app may write to a store, such as main1, or with its type, mysql/main1 or postgresql/orders.
   # Threads can share it. Each thread or fiber is a worker that takes its own turns.
   class Permission
@@ -40,7 +43,8 @@ module Freno
                      :SECONDS_BETWEEN_ROWS, :WRONG_REQUEST, :Answer, :Worker, :Turn, :IDLE
 
     # After longest_wait, in seconds, #wait raises NotPermitted. With low_priority, other apps go first.
-    def initialize(app, store, longest_wait: Float::INFINITY, low_priority: false)
+    # After longest_hold seconds of refusals, #wait raises Held. Waiting for a turn does not count as a refusal.
+    def initialize(app, store, longest_wait: Float::INFINITY, longest_hold: Float::INFINITY, low_priority: false)
       names = store.include?("/") ? store.split("/", -1) : ["mysql", store]
       raise ArgumentError, "freno: an app and a store need a name" if app.empty? || store.empty?
       raise ArgumentError, "freno: an app's name has no slash: '#{app}'" if app.include?("/")
@@ -51,6 +55,7 @@ module Freno
       @app = app
       @store = store
       @longest_wait = longest_wait
+      @longest_hold = longest_hold
       @check = check_path(app, *names)
       urls = ENV.fetch("FRENO_URL", "").split(",").map(&:strip).reject(&:empty?)
       @nodes = (urls.empty? ? ["http://localhost:9777"] : urls).map { |address| node(address) }
@@ -67,15 +72,24 @@ module Freno
       return if reusable_turn?
 
       limit = now + @longest_wait
+      held_since = now
       is_first = true
       while (asked = now) < limit
         seconds = [SECONDS_PER_QUESTION, limit - asked].min
         refusal = ask_for_turn(seconds)
-        return is_first ? nil : tell(nil) unless refusal
+        unless refusal
+          tell(nil) if !is_first || @longest_hold.finite? # an earlier call may have ended with Held
+          return
+        end
 
         # A first refusal that comes early is retried at once, perhaps on the next node.
         pause_after(refusal, asked, limit) unless is_first && now - asked < seconds
         is_first = false
+        if refusal.body["Reason"] == "NO_TURN"
+          held_since = now
+        elsif now - held_since >= @longest_hold
+          raise Held, sentence(refusal)
+        end
       end
       refusal = check_plainly # the lack of a turn alone must not fail the job
       raise NotPermitted, sentence(refusal) if refusal

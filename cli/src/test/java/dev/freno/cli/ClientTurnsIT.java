@@ -43,7 +43,7 @@ class ClientTurnsIT {
 
                     with Permission("job", "fine").turn():
                         pass
-                    Permission("job", "crowded", longest_wait=2).wait()
+                    Permission("job", "crowded", longest_wait=2, longest_hold=0).wait()
                     """, "ruby", """
                     require_relative "freno"
 
@@ -58,7 +58,7 @@ class ClientTurnsIT {
                     shared.turn {}
 
                     Freno::Permission.new("job", "fine").turn {}
-                    Freno::Permission.new("job", "crowded", longest_wait: 2).wait
+                    Freno::Permission.new("job", "crowded", longest_wait: 2, longest_hold: 0).wait
                     """, "js", """
                     import { Permission } from "./freno.mjs";
 
@@ -79,7 +79,7 @@ class ClientTurnsIT {
                     await shared.turn(() => shared.wait());
 
                     await new Permission("job", "fine").turn(() => {});
-                    await new Permission("job", "crowded", { longestWait: 2 }).wait();
+                    await new Permission("job", "crowded", { longestWait: 2, longestHold: 0 }).wait();
                     """, "go", """
                     loop := freno.NewPermission("job", "turns").WithLowPriority()
                     fmt.Println(loop.RetryAfter(ctx))

@@ -11,16 +11,15 @@ import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the snippets for job queues and Ruby gems in {@code docs/queues.md}, and the PostgreSQL chunk of
+ * Runs the snippets for the Ruby gems that iterate over rows in {@code docs/queues.md}, and the PostgreSQL chunk of
  * {@code docs/clients.md}. Debian does not package these libraries, so stubs with the same methods stand in for them
- * and print their arguments.
+ * and print their arguments. {@link QueueRecipesIT} runs the other recipes with the real frameworks.
  */
 class DocumentedQueuesIT {
     @TempDir
@@ -54,7 +53,7 @@ class DocumentedQueuesIT {
     @ParameterizedTest
     @ValueSource(strings = {"behind", "fine"})
     void rubyGemSnippetsThrottleWhileTheStoreLags(String store) throws IOException {
-        List<String> lines = blocks("ruby", "PERMISSION");
+        List<String> lines = blocks("ruby", "PERMISSION").stream().filter(text -> !text.contains("Freno::Held")).toList();
         assertThat(lines).hasSize(4);
 
         String job = """
@@ -82,39 +81,6 @@ class DocumentedQueuesIT {
 
         assertThat(printed("ruby", job, store))
                 .isEqualTo(store.equals("behind") ? List.of("[17, 17]") : List.of("[nil, nil]", "written"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"behind", "fine"})
-    void queueSnippetsRescheduleJobsWhileTheStoreLags(String store) throws IOException {
-        List<String> lines = blocks("js", "retryAfter()");
-        assertThat(lines).hasSize(2);
-        String handlers = lines.stream()
-                .map(text -> "async () => {\n" + text + "console.log(\"written\");\n}")
-                .collect(Collectors.joining(", "));
-
-        String job = """
-            import { Permission } from "./freno.mjs";
-
-            class DelayedError extends Error {}
-            const permission = new Permission("purge", "postgresql/orders");
-            const token = "token";
-            const job = {
-              data: "data",
-              moveToDelayed: (time, token) => console.log(Math.round((time - Date.now()) / 1000), token),
-            };
-            const boss = { sendAfter: console.log };
-            const handlers = [%s];
-            for (const handler of handlers) {
-              await handler().catch((error) => console.log(error.constructor.name));
-            }
-            """.formatted(handlers);
-
-        assertThat(printed("js", job, store))
-                .isEqualTo(
-                        store.equals("behind")
-                                ? List.of("17 token", "DelayedError", "purge data null 17")
-                                : List.of("written", "written"));
     }
 
     @Test

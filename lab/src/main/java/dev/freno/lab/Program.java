@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  */
 public enum Program {
     ALERTMANAGER("prometheus-alertmanager", "prometheus-alertmanager"),
+    CELERY("celery", "celery python3-redis"),
     CHROMIUM("chromium", "chromium"),
     CURL("curl", "curl"),
     ETCD("etcd", "etcd-server"),
@@ -32,7 +33,9 @@ public enum Program {
     PSQL("psql", "postgresql-client"),
     PT_ARCHIVER("pt-archiver", "percona-toolkit"),
     PYTHON("python3", "python3"),
-    RUBY("ruby", "ruby");
+    REDIS("redis-server", "redis-server"),
+    RUBY("ruby", "ruby"),
+    SIDEKIQ("sidekiq", "ruby-sidekiq ruby-activejob");
 
     private final String fileName;
     private final String debianPackage;

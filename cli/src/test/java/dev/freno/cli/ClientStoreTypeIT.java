@@ -20,7 +20,8 @@ class ClientStoreTypeIT {
         ProgramCondition.assumeInstalled(ClientScriptRunner.programsFor(language));
         ClientScriptRunner jobs = ClientScriptRunner.withLongTimeouts(directory);
         String job = DocumentedCommandsIT.blocks().stream()
-                .filter(block -> block.page().equals("clients.md") && block.language().equals(language))
+                .filter(block ->
+                        block.page().equals("clients.md") && block.language().equals(language))
                 .map(DocumentedCommandsIT.Block::text)
                 .filter(text -> text.contains("delete chunk"))
                 .findFirst()
@@ -28,8 +29,11 @@ class ClientStoreTypeIT {
         try (MisbehavingServer freno = new MisbehavingServer()) {
             List<String> environment = List.of("FRENO_URL=" + freno.retryAfterUrl());
             try (ChildProcess untyped = jobs.start("untyped", language, job.replace("main1", "shop"), environment);
-                    ChildProcess wrong = jobs.start("wrong", language, job.replace("main1", "mysql/shop"), environment)) {
-                assertThat(untyped.awaitSuccessfulExit(NodeUnderTest.SOON)).as(untyped::logTail).isTrue();
+                    ChildProcess wrong =
+                            jobs.start("wrong", language, job.replace("main1", "mysql/shop"), environment)) {
+                assertThat(untyped.awaitSuccessfulExit(NodeUnderTest.SOON))
+                        .as(untyped::logTail)
+                        .isTrue();
                 assertThat(untyped.logTail()).isEmpty();
                 assertThat(wrong.awaitSuccessfulExit(NodeUnderTest.SOON)).isFalse();
                 assertThat(wrong.logTail()).contains("there is no such store; write postgresql/shop");

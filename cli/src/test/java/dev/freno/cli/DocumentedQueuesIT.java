@@ -53,7 +53,9 @@ class DocumentedQueuesIT {
     @ParameterizedTest
     @ValueSource(strings = {"behind", "fine"})
     void rubyGemSnippetsThrottleWhileTheStoreLags(String store) throws IOException {
-        List<String> lines = blocks("ruby", "PERMISSION").stream().filter(text -> !text.contains("Freno::Held")).toList();
+        List<String> lines = blocks("ruby", "PERMISSION").stream()
+                .filter(text -> !text.contains("Freno::Held"))
+                .toList();
         assertThat(lines).hasSize(4);
 
         String job = """

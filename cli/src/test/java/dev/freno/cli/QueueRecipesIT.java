@@ -53,7 +53,8 @@ class QueueRecipesIT {
     enum Framework {
         SIDEKIQ("Sidekiq", "sidekiq_worker.rb", "sidekiq -q bulk -c $WORKERS -r ./sidekiq_worker.rb"),
         ACTIVE_JOB("Active Job", "active_job_worker.rb", "sidekiq -q bulk -c $WORKERS -r ./active_job_worker.rb"),
-        CELERY("Celery", "celery_worker.py", "celery -A celery_worker worker -Q bulk -c $WORKERS"),
+        /** Another Python on the PATH would not find the packages of Debian. */
+        CELERY("Celery", "celery_worker.py", "/usr/bin/python3 -m celery -A celery_worker worker -Q bulk -c $WORKERS"),
         BULLMQ("BullMQ", "bullmq_worker.mjs", "node bullmq_worker.mjs"),
         PG_BOSS("pg-boss", "pg_boss_worker.mjs", "node pg_boss_worker.mjs");
 
@@ -86,8 +87,13 @@ class QueueRecipesIT {
             {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s",
              "Stores": {"PostgreSQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 5,
               "Clusters": {"orders": {"StaticHostsSettings": {"Hosts": ["%s", "%s"]}}}}}}
-            """.formatted(FreePorts.allocate(), files.resolve("raft"), database.probeUser().name(),
-                database.probeUser().password(), database.primary().address(), database.standby(0).address());
+            """.formatted(
+                        FreePorts.allocate(),
+                        files.resolve("raft"),
+                        database.probeUser().name(),
+                        database.probeUser().password(),
+                        database.primary().address(),
+                        database.standby(0).address());
         node = LocalNode.start(Files.writeString(files.resolve("freno.conf.json"), config));
         node.awaitBodyContaining("/check/test/postgresql/orders?worker=1&wait=1s", "TurnReuseMillis");
         eventually("Redis is ready", () -> redis.logTail().contains("Ready to accept connections"));
@@ -167,7 +173,10 @@ class QueueRecipesIT {
                 "FRENO_URL=http://127.0.0.1:" + node.port(),
                 "REDIS_URL=redis://127.0.0.1:" + redisPort + "/" + framework.ordinal(),
                 "DATABASE_URL=postgresql://%s:%s@%s/postgres"
-                        .formatted(database.rootUser().name(), database.rootUser().password(), database.primary().address()),
+                        .formatted(
+                                database.rootUser().name(),
+                                database.rootUser().password(),
+                                database.primary().address()),
                 "WORKERS=" + WORKERS,
                 "TASKS=" + TASKS);
         return ChildProcess.start(

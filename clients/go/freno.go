@@ -46,6 +46,8 @@ const (
 	timeBetweenTurnRequests = 50 * time.Millisecond
 	// Calls of Turn that follow each other this closely are a loop over rows.
 	timeBetweenRows = 5 * time.Millisecond
+	// A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
+	timeToRepeatRule = 30 * time.Second
 	// The end of a goroutine cannot be observed, so a Permission forgets all turns when it has seen this many workers.
 	// A forgotten turn ends when its worker asks again, or expires on the node.
 	mostWorkers = 10000
@@ -106,6 +108,8 @@ type Permission struct {
 	nodes       []string
 	understood  bool
 	told        string
+	toldRule    string
+	lastAllowed time.Time
 	turns       map[string]turn // by worker
 	getsNoTurns bool            // true while freno answers a request for a turn with a plain permission
 }
@@ -365,6 +369,7 @@ func (p *Permission) ask(ctx context.Context, worker string, wait time.Duration)
 	if said.status != http.StatusOK {
 		return said, nil
 	}
+	p.lastAllowed = asked
 	if worker != "" {
 		p.getsNoTurns = said.TurnReuseMillis == nil
 	}
@@ -399,6 +404,12 @@ func (p *Permission) tell(refusal *answer) {
 	}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
+	if refusal != nil && refusal.status == http.StatusExpectationFailed {
+		if sentence == p.toldRule && time.Since(p.lastAllowed) < timeToRepeatRule {
+			return
+		}
+		p.toldRule = sentence
+	}
 	if reason != p.told {
 		p.told = reason
 		log.Print("freno: " + sentence)

@@ -24,6 +24,8 @@ const MILLIS_PER_QUESTION = 3000;
 const MILLIS_TO_END_TURN = 500;
 const MILLIS_BETWEEN_TURN_REQUESTS = 50; // prevents a busy loop if a node answers NO_TURN without waiting
 const MILLIS_BETWEEN_ROWS = 5; // blocks that follow each other this closely are a loop over rows
+// A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
+const MILLIS_TO_REPEAT_RULE = 30_000;
 const WRONG_REQUEST = [400, 401, 403];
 
 // They go to freno directly, and try all addresses of a name. Node.js 18 does not do that unless asked: localhost may be ::1 first.
@@ -63,6 +65,8 @@ export class Permission {
   #hasSeenConcurrentTasks = false;
   #understood = false;
   #told = "";
+  #toldRule = "";
+  #lastAllowed = -Infinity;
 
   /**
    * @param {string} app
@@ -285,6 +289,9 @@ export class Permission {
     } else if (answer.status === 200 || answer.body.Reason) {
       this.#understood = true; // without a reason, it may not have looked at the login
     }
+    if (answer.status === 200) {
+      this.#lastAllowed = asked;
+    }
     if (answer.status === 200 && answer.body.TurnReuseMillis === undefined) {
       this.#validUntil = asked + answer.millisValid;
     }
@@ -297,6 +304,12 @@ export class Permission {
    * @param {Answer | null} refusal
    */
   #tell(refusal) {
+    if (refusal?.status === 417) {
+      if (this.#sentence(refusal) === this.#toldRule && performance.now() < this.#lastAllowed + MILLIS_TO_REPEAT_RULE) {
+        return;
+      }
+      this.#toldRule = this.#sentence(refusal);
+    }
     const reason = refusal ? (refusal.body.Reason ?? `${refusal.status}`) : "";
     if (reason !== this.#told) {
       this.#told = reason;

@@ -37,6 +37,8 @@ _SECONDS_PER_QUESTION = 3
 _SECONDS_TO_END_TURN = 0.5
 _SECONDS_BETWEEN_TURN_REQUESTS = 0.05  # prevents a busy loop if a node answers NO_TURN without waiting
 _SECONDS_BETWEEN_ROWS = 0.005  # blocks that follow each other this closely are a loop over rows
+# A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
+_SECONDS_TO_REPEAT_RULE = 30
 _MOST_BYTES = 1 << 20
 _WRONG_REQUEST = (400, 401, 403)
 _PROCESS_TOKEN = os.urandom(8).hex()  # process ids repeat across hosts and containers
@@ -111,6 +113,8 @@ class Permission:
         self._gets_turns = True  # false while freno answers a request for a turn with a plain permission
         self._understood = False
         self._told = ""
+        self._told_rule = ""
+        self._last_allowed = -math.inf
 
     def wait(self) -> None:
         """Ends this thread's previous turn, and returns when the thread may write its next chunk.
@@ -208,6 +212,7 @@ class Permission:
             if self._check != check:
                 return self._ask(parameters, wait)
         if answer.status == 200:
+            self._last_allowed = asked
             if "TurnReuseMillis" not in answer.body:
                 self._valid_until = asked + answer.seconds_valid
             self._understood = True
@@ -223,6 +228,10 @@ class Permission:
 
     def _tell(self, refusal: _Answer | None) -> None:
         """Says why the app waits, once for each reason, and that it goes on."""
+        if refusal and refusal.status == 417:
+            if _why(refusal) == self._told_rule and time.monotonic() < self._last_allowed + _SECONDS_TO_REPEAT_RULE:
+                return
+            self._told_rule = _why(refusal)
         reason = str(refusal.body.get("Reason", refusal.status)) if refusal else ""
         if reason != self._told:
             self._told = reason

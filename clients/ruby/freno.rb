@@ -32,6 +32,8 @@ module Freno
     SECONDS_TO_END_TURN = 0.5
     SECONDS_BETWEEN_TURN_REQUESTS = 0.05 # prevents a busy loop if a node answers NO_TURN without waiting
     SECONDS_BETWEEN_ROWS = 0.005 # blocks that follow each other this closely are a loop over rows
+    # A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
+    SECONDS_TO_REPEAT_RULE = 30
     WRONG_REQUEST = [400, 401, 403].freeze
     Answer = Struct.new(:status, :retry_after, :body, :seconds_valid)
     # A worker has at most one turn on each store. A turn's check is nil once the turn has ended.
@@ -40,7 +42,7 @@ module Freno
     # Idle connections, by process: after a fork, a child must not use those of its parent.
     IDLE = Hash.new { |idle, key| idle[key] = [] }
     private_constant :SECONDS_TO_ANSWER, :SECONDS_PER_QUESTION, :SECONDS_TO_END_TURN, :SECONDS_BETWEEN_TURN_REQUESTS,
-                     :SECONDS_BETWEEN_ROWS, :WRONG_REQUEST, :Answer, :Worker, :Turn, :IDLE
+                     :SECONDS_BETWEEN_ROWS, :SECONDS_TO_REPEAT_RULE, :WRONG_REQUEST, :Answer, :Worker, :Turn, :IDLE
 
     # After longest_wait, in seconds, #wait raises NotPermitted. With low_priority, other apps go first.
     # After longest_hold seconds of refusals, #wait raises Held. Waiting for a turn does not count as a refusal.
@@ -64,6 +66,8 @@ module Freno
       @gets_turns = true # false while freno answers a request for a turn with a plain permission
       @understood = false
       @told = nil
+      @told_rule = nil
+      @last_allowed = -Float::INFINITY
     end
 
     # Ends this worker's previous turn, and returns when the worker may write its next chunk. Call it outside of
@@ -211,6 +215,7 @@ module Freno
       elsif answer.status == 200 || answer.body["Reason"] # without one, it may not have looked at the login
         @understood = true
       end
+      @last_allowed = asked if answer.status == 200
       @valid_until = asked + answer.seconds_valid if answer.status == 200 && !answer.body.key?("TurnReuseMillis")
       answer
     end
@@ -293,6 +298,11 @@ module Freno
 
     # Says why the app waits, once for each reason, and that it goes on.
     def tell(refusal)
+      if refusal&.status == 417
+        return if sentence(refusal) == @told_rule && now < @last_allowed + SECONDS_TO_REPEAT_RULE
+
+        @told_rule = sentence(refusal)
+      end
       reason = refusal && (refusal.body["Reason"] || refusal.status)
       return if reason == @told
 

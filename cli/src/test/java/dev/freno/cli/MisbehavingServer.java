@@ -46,6 +46,7 @@ final class MisbehavingServer implements AutoCloseable {
     private static final List<String> CHANGES =
             List.of(YES, NO_STORE, NO_STORE, BEHIND.formatted(1), BEHIND.formatted(2), YES);
 
+    private static final String DENIED = "{\"StatusCode\":417,\"Reason\":\"APP_DENIED\",\"Rule\":\"all\"}";
     private static final String BUSY = "{\"StatusCode\":503,\"Message\":\"too many logins at once\"}";
     private static final String WRONG_LOGIN = "{\"StatusCode\":401,\"Message\":\"wrong password\"}";
 
@@ -93,6 +94,8 @@ final class MisbehavingServer implements AutoCloseable {
                 "/busy",
                 exchange -> sendResponse(
                         exchange, countRequest(exchange.getRequestURI().getPath()) == 0 ? BUSY : WRONG_LOGIN));
+        server.createContext(
+                "/ratio", exchange -> sendResponse(exchange, countRequest("ratio") % 3 == 2 ? YES : DENIED));
         server.createContext("/later", exchange -> {
             exchange.getResponseHeaders().set("Retry-After", "17");
             String path = exchange.getRequestURI().getPath();
@@ -128,6 +131,11 @@ final class MisbehavingServer implements AutoCloseable {
     /** Returns a URL that sends the first half of a permission, and never completes the response. */
     String truncatedResponseUrl() {
         return url("half");
+    }
+
+    /** Returns a URL that allows each third check, like a throttle with a ratio. */
+    String partialThrottleUrl() {
+        return url("ratio");
     }
 
     /** Returns a URL that redirects every request to a login page. */

@@ -110,14 +110,4 @@ final class LagChart {
     private int columnAtSecond(double second) {
         return (int) (second / span * columns);
     }
-
-    /** Returns a labelled bracket that marks a time interval, to be printed below the time axis. */
-    String drawTimeRangeLabel(double from, double until, String text) {
-        int begin = columnAtSecond(from);
-        int length = Math.min(columns, columnAtSecond(until)) - begin;
-        int spare = length - text.length() - 4;
-        String line =
-                spare < 0 ? text : "├" + "─".repeat(spare / 2) + " " + text + " " + "─".repeat(spare - spare / 2) + "┤";
-        return " ".repeat(MARGIN + begin) + line;
-    }
 }

@@ -1,12 +1,10 @@
 package dev.freno.demo;
 
+import dev.freno.bench.workers.RunResult.LagSample;
 import java.util.List;
 
-/** The lag of the slowest replica during one demo run, as a time series. All values are in seconds. Immutable. */
+/** The lag of the replica during one demo run, as a time series. All values are in seconds. Immutable. */
 record LagSeries(List<LagSample> points) {
-    /** One lag measurement, taken {@code at} seconds after the start of the run. */
-    record LagSample(double at, double lag) {}
-
     LagSeries {
         points = List.copyOf(points);
     }
@@ -14,10 +12,6 @@ record LagSeries(List<LagSample> points) {
     /** Returns the time of the latest lag measurement, in seconds since the start of the run. */
     double lastMeasurementTime() {
         return points.isEmpty() ? 0 : points.getLast().at();
-    }
-
-    double maxLag() {
-        return points.stream().mapToDouble(LagSample::lag).max().orElse(0);
     }
 
     /**

@@ -1,10 +1,9 @@
 /**
- * The command {@code freno demo}. It starts a real primary with two replicas, and runs the same bulk job twice while
- * one replica is slow.
+ * The command {@code freno demo}. It starts a real primary with a replica, and runs one scene of
+ * {@code freno bench workers} three times: without freno, with plain checks, and with turns.
  *
- * <p>On MariaDB, for example, the job inserts 130,000 rows in chunks of 100. From second 2 to second 10, the link of
- * replica 2 carries only 40 % of the job's write rate. The first run is unthrottled, so the replica falls seconds
- * behind. The second run sends a check to freno before each chunk, and waits while the lag exceeds 0.5 s.
+ * <p>On MariaDB, for example, eight workers write eight times as fast as the replica applies. Plain checks stop the
+ * workers at a lag of one second, but by then the replica has about eight seconds of work left. Turns limit that work.
  */
 @NullMarked
 package dev.freno.demo;

@@ -16,7 +16,7 @@ final class DemoRunner {
     /** The timeout for the demo, which takes about a minute on an idle machine. */
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
-    private static final int MAX_LINE_LENGTH = 100;
+    private static final int MAX_LINE_LENGTH = 80;
 
     private DemoRunner() {}
 
@@ -42,9 +42,7 @@ final class DemoRunner {
         }
         String out = Files.readString(log);
         assertThat(demo.exitValue()).as(out).isZero();
-        // The log lines of freno change begin with the date, and their length depends on what has held the job.
-        assertThat(out.lines().filter(line -> !line.matches("\\d{4}-\\d\\d-\\d\\d .*")))
-                .allMatch(line -> line.length() <= MAX_LINE_LENGTH);
+        assertThat(out.lines()).allMatch(line -> line.length() <= MAX_LINE_LENGTH);
         // Logback prints its own warnings if the class path contains two Logback configuration files.
         assertThat(out).doesNotContain("\u001b", "logback");
         return out;

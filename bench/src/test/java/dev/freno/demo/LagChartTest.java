@@ -2,7 +2,7 @@ package dev.freno.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.demo.LagSeries.LagSample;
+import dev.freno.bench.workers.RunResult.LagSample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -33,7 +33,6 @@ class LagChartTest {
         List<String> lines = new ArrayList<>(
                 chart.plot(lags(0, 0.1, 0.4, 1, 1.5, 2, 2.5, 3, 3.5, 3.9, 3, 2, 1, 0.6, 0.5, 0.2, 0.1)));
         lines.addAll(chart.timeAxis());
-        lines.add(chart.drawTimeRangeLabel(2, 14, "slow"));
         assertThat(lines)
                 .containsExactly(
                         "    4 s         ▄▇",
@@ -41,8 +40,7 @@ class LagChartTest {
                         "            ▄███████",
                         "  0.5 s ╌╌╌██████████▅╌╌╌╌╌╌",
                         "        ┴─────────┴─────────",
-                        "        0 s       10 s",
-                        "          ├── slow ──┤");
+                        "        0 s       10 s");
     }
 
     @Test
@@ -52,22 +50,12 @@ class LagChartTest {
                 .isEqualTo(chart.plot(lags(0, 3.9, 0.1, 3.9)).getFirst().indexOf('▇'));
     }
 
-    /** Regression: the demo crashed if the chart was one column too narrow for the frame around a label. */
-    @Test
-    void timeRangeLabelKeepsItsTextAtAnyChartWidth() {
-        for (int width = 1; width < 130; width++) {
-            assertThat(chart(width).drawTimeRangeLabel(2, 14, "replica 2 is slow"))
-                    .contains("replica 2 is slow");
-        }
-    }
-
     @Test
     void chartLinesFitTheRequestedWidth() {
         for (int width : List.of(40, 79, 120)) {
             LagChart chart = chart(width);
             assertThat(chart.plot(lags(0, 1, 2, 3, 4, 5))).allMatch(line -> line.length() <= width);
             assertThat(chart.timeAxis()).allMatch(line -> line.length() <= width);
-            assertThat(chart.drawTimeRangeLabel(2, 30, "replica 2 is slow")).hasSizeLessThanOrEqualTo(width);
         }
     }
 }

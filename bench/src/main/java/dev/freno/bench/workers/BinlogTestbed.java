@@ -47,10 +47,15 @@ abstract sealed class BinlogTestbed extends Testbed permits MariaDbTestbed, MySq
     }
 
     @Override
-    void prepareRun(Scene scene) {
+    public void prepareRun(Scene scene) {
         setReplicaSlowness(0);
         awaitReplicaCaughtUp();
         setReplicaSlowness(scene.has(Scene.Condition.HEALTHY) ? 0 : 1);
+    }
+
+    @Override
+    public final void setReplicaApplying(boolean isApplying) {
+        replica().orElseThrow().execute((isApplying ? "start" : "stop") + " replica sql_thread");
     }
 
     /** Sets the factor for the sleep of each chunk on the replica. */

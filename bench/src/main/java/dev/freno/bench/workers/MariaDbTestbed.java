@@ -71,7 +71,7 @@ final class MariaDbTestbed extends BinlogTestbed {
     }
 
     @Override
-    void prepareRun(Scene scene) {
+    public void prepareRun(Scene scene) {
         if (replica().isEmpty()) {
             // The assignment returns when InnoDB's purge has caught up.
             primary().execute("set global innodb_max_purge_lag_wait = 0", "reset master");

@@ -60,11 +60,16 @@ final class PostgresTestbed extends Testbed {
     }
 
     @Override
-    void prepareRun(Scene scene) throws SQLException {
+    public void prepareRun(Scene scene) throws SQLException {
         lab.replicas().forEach(PostgresServer::resumeProcess);
         executeOnPrimary("cluster items using items_pkey", "vacuum analyze");
         lab.checkpoint();
         lab.replicas().forEach(standby -> standby.slowDownReplay(REPLAY_SHARE_OF_TIME));
+    }
+
+    @Override
+    public void setReplicaApplying(boolean isApplying) {
+        lab.replicas().forEach(isApplying ? PostgresServer::resumeReplay : PostgresServer::pauseReplay);
     }
 
     @Override

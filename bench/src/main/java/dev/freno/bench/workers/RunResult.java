@@ -25,7 +25,7 @@ public record RunResult(
         return lag.isEmpty() ? Double.NaN : Percentiles.of(lag, LagSample::lag).percentile(share);
     }
 
-    double percentAboveThreshold() {
+    public double percentAboveThreshold() {
         return 100.0
                 * lag.stream()
                         .filter(sample -> sample.lag > SceneNodes.THRESHOLD_SECONDS)

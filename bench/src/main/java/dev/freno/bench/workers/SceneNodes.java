@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The freno nodes of one run. Each run has new nodes, so that no run profits from the measurements of an earlier one. */
-final class SceneNodes implements AutoCloseable {
-    static final double THRESHOLD_SECONDS = 1;
+public final class SceneNodes implements AutoCloseable {
+    public static final double THRESHOLD_SECONDS = 1;
 
     private static final String THRESHOLD_KEY = "\"ThrottleThreshold\": " + THRESHOLD_SECONDS + ", ";
 
@@ -24,7 +24,9 @@ final class SceneNodes implements AutoCloseable {
     private final List<FrenoNodeProcess> nodes;
     private final String store;
 
-    SceneNodes(List<String> serveCommandLine, Testbed testbed, Scene scene, Gate gate) throws IOException {
+    /** Starts the nodes. A single node listens on the given port, and the nodes of a group on free ports. */
+    public SceneNodes(List<String> serveCommandLine, Testbed testbed, Scene scene, Gate gate, int port)
+            throws IOException {
         Path directory = Files.createTempDirectory(testbed.directory(), "nodes");
         String stores = StoresConfigJson.jsonForDatabaseType(
                 testbed.storeKind(),
@@ -37,7 +39,7 @@ final class SceneNodes implements AutoCloseable {
                 : Optional.empty();
         nodes = group.isPresent()
                 ? group.get().nodes()
-                : List.of(FrenoNodeProcess.startStandalone(serveCommandLine, directory, stores));
+                : List.of(FrenoNodeProcess.startStandalone(serveCommandLine, port, directory, stores));
     }
 
     private static String storeKeys(Scene scene, Gate gate) {
@@ -63,6 +65,10 @@ final class SceneNodes implements AutoCloseable {
                         .formatted(name, keys, testbed.primary().address()));
     }
 
+    public String store() {
+        return store;
+    }
+
     String checkPath(String app) {
         return "/check/" + app + "/" + store;
     }
@@ -74,7 +80,7 @@ final class SceneNodes implements AutoCloseable {
                 .toList();
     }
 
-    void awaitAllowedCheck() {
+    public void awaitAllowedCheck() {
         nodes.forEach(node -> node.awaitHttp200(checkPath("start")));
     }
 

@@ -2,6 +2,7 @@ package dev.freno.bench.workers;
 
 import dev.freno.bench.users.SimulatedUsers;
 import dev.freno.bench.workers.Scene.Condition;
+import dev.freno.lab.FreePorts;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -41,9 +42,15 @@ public record SceneRun(Testbed testbed, List<String> serveCommandLine, Scene sce
      */
     public RunResult measure(Consumer<RunResult.LagSample> lagListener)
             throws IOException, SQLException, InterruptedException, ExecutionException {
+        return measureOnPort(FreePorts.allocate(), lagListener);
+    }
+
+    /** Like {@link #measure}, with a known HTTP port for a single node, so that people can watch the node's page. */
+    public RunResult measureOnPort(int port, Consumer<RunResult.LagSample> lagListener)
+            throws IOException, SQLException, InterruptedException, ExecutionException {
         testbed.prepareRun(scene);
         List<Worker> workers = new ArrayList<>();
-        try (SceneNodes nodes = new SceneNodes(serveCommandLine, testbed, scene, gate);
+        try (SceneNodes nodes = new SceneNodes(serveCommandLine, testbed, scene, gate, port);
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Job job : scene.jobs()) {
                 for (int i = 0; i < job.workers(); i++) {

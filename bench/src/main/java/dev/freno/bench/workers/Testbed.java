@@ -30,7 +30,10 @@ public abstract sealed class Testbed implements AutoCloseable permits BinlogTest
     abstract String numberSeriesSql(int count);
 
     /** Removes the backlog and the old row versions of the previous run, and gives the replica the scene's speed. */
-    abstract void prepareRun(Scene scene) throws SQLException;
+    public abstract void prepareRun(Scene scene) throws SQLException;
+
+    /** Stops or restarts the replica's applier. */
+    public abstract void setReplicaApplying(boolean isApplying);
 
     /** Returns this testbed for a scene whose chunks sleep, which only replication of statements can imitate. */
     final BinlogTestbed requireBinlog() {
@@ -52,7 +55,7 @@ public abstract sealed class Testbed implements AutoCloseable permits BinlogTest
         }
     }
 
-    final Connection connectToPrimary() throws SQLException {
+    public final Connection connectToPrimary() throws SQLException {
         return connect(primary());
     }
 

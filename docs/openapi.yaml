@@ -311,6 +311,27 @@ paths:
           description: Exemptions by `app` or `app/store`
           content: {application/json: {schema: {type: object, additionalProperties: {$ref: '#/components/schemas/ExemptedApp'}}}}
         default: {$ref: '#/components/responses/Refused'}
+  /pause:
+    x-level: operate
+    parameters:
+      - $ref: '#/components/parameters/ttlMinutes'
+      - $ref: '#/components/parameters/store_name'
+      - name: except
+        in: query
+        description: Up to 20 apps that the pause does not hold, with commas between them
+        schema: {type: string, pattern: '^[^/]*$'}
+      - $ref: '#/components/parameters/reason'
+    post:
+      tags: [Rules]
+      operationId: pause
+      summary: Refuses the write checks of all apps, whatever rules they have. Replaces an earlier pause of the same store.
+      requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Pause'}}}}
+      responses: *done
+    delete:
+      tags: [Rules]
+      operationId: unpause
+      summary: Ends the pause of the named store, or else the pause of all stores.
+      responses: *done
   /alert/{app}:
     x-level: operate
     parameters:
@@ -335,7 +356,7 @@ paths:
     get:
       tags: [Rules]
       operationId: rules
-      summary: All throttles, skipped hosts and exemptions, with when, by whom and why each was set.
+      summary: All throttles, skipped hosts, exemptions and pauses, with when, by whom and why each was set.
       responses:
         '200': {description: All rules in force, content: {application/json: {schema: {$ref: '#/components/schemas/Rules'}}}}
         default: {$ref: '#/components/responses/Refused'}
@@ -963,6 +984,7 @@ components:
           description: >-
             The throttle that refused the check, under its key in `/throttled-apps`, or the exemption that allowed the
             check
+        Paused: {type: boolean, description: 'True if a pause refused the check. `Rule` is then `all` or `all/STORE`'}
         RuleReason: {type: string, description: The reason that was given for that rule}
         RuleBy: {type: string, description: 'Only for an exemption: the user or token that set it'}
         RuleUntil: {type: string, format: date-time, description: 'Only for an exemption: when it ends'}
@@ -1044,6 +1066,27 @@ components:
           type: string
           description: Limits the rule to this store. Name the store without its type, such as `main1`
         reason: {type: string, maxLength: 200}
+    Pause:
+      type: object
+      additionalProperties: false
+      properties:
+        ttlMinutes: {type: integer, minimum: 0, maximum: 5256000}
+        store:
+          type: string
+          description: Limits the rule to this store. Name the store without its type, such as `main1`
+        except: {type: array, maxItems: 20, items: {type: string}, description: The apps that the pause does not hold}
+        reason: {type: string, maxLength: 200}
+    ActivePause:
+      type: object
+      required: [Except, ExpireAt, SetAt]
+      properties:
+        Store: {type: string, description: Absent for the pause of all stores}
+        Except: {type: array, items: {type: string}, description: The apps that the pause does not hold}
+        ExpireAt: {type: string, format: date-time, description: '`0001-01-01T00:00:00Z` if the pause has no end'}
+        SetAt: {type: string, format: date-time}
+        By: {type: string}
+        From: {type: string}
+        Reason: {type: string}
     AlertMessage:
       type: object
       description: >-
@@ -1113,6 +1156,7 @@ components:
               By: {type: string}
               From: {type: string}
               Reason: {type: string}
+        Pauses: {type: array, items: {$ref: '#/components/schemas/ActivePause'}}
         Exemptions:
           type: array
           items:
@@ -1302,6 +1346,7 @@ components:
               Until: {type: [integer, 'null']}
               By: {type: [string, 'null']}
               Reason: {type: [string, 'null']}
+        Pauses: {type: array, items: {$ref: '#/components/schemas/ActivePause'}}
         Exempt:
           type: array
           items:

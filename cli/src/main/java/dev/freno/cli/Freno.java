@@ -120,6 +120,8 @@ public final class Freno extends FrenoCommand {
         commands.put("events", () -> QueryCommands.ListEventsCommand.class);
         commands.put("recent", () -> QueryCommands.RecentAppsCommand.class);
         commands.put("what-if", () -> WhatIfCommand.class);
+        commands.put("pause", () -> RuleCommands.PauseCommand.class);
+        commands.put("unpause", () -> RuleCommands.UnpauseCommand.class);
         commands.put("throttle", () -> RuleCommands.ThrottleAppCommand.class);
         commands.put("unthrottle", () -> RuleCommands.UnthrottleAppCommand.class);
         commands.put("exempt", () -> RuleCommands.ExemptAppCommand.class);

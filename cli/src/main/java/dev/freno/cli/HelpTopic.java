@@ -10,7 +10,7 @@ enum HelpTopic {
     LOOK("See what happens, and why", "status explain watch events recent what-if"),
     RULES(
             "Hold an app, let it write, or leave out a host",
-            "throttle unthrottle exempt unexempt skip-host recover-host forget-host throttled"),
+            "pause unpause throttle unthrottle exempt unexempt skip-host recover-host forget-host throttled"),
     NODES("Run nodes", "serve config access group health schema"),
     MOVING("Move from another freno", "compare import-rules"),
     MORE("More", "demo bench version completion man help");

@@ -26,6 +26,7 @@ class PrintedTextTest {
              "Throttles": [{"App": "HOSTILE", "Store": "HOSTILE", "Ratio": 1, "By": "HOSTILE", "Reason": "HOSTILE"}],
              "SkippedHosts": [{"Host": "HOSTILE", "By": "HOSTILE", "Reason": "HOSTILE"}],
              "Exempt": [{"App": "HOSTILE", "Reason": "HOSTILE"}],
+             "Pauses": [{"Store": "HOSTILE", "Except": ["HOSTILE"], "By": "HOSTILE", "Reason": "HOSTILE"}],
              "Stores": [{"Name": "mysql/HOSTILE", "Short": "HOSTILE", "Threshold": 1, "Unit": "s", "Reason": "PROBE_FAILED",
                          "Message": "HOSTILE", "Failure": "HOSTILE", "Hint": "HOSTILE", "Waiting": ["HOSTILE"],
                          "Hosts": [{"Name": "HOSTILE", "Failure": "HOSTILE", "Detail": "HOSTILE"}]}]}""".replace("HOSTILE", HOSTILE);

@@ -66,9 +66,11 @@ class SizeLimitsPageTest {
             | workers with a turn on a store | {core.turn.TurnLedger#MAX_WORKERS} | the oldest turn ends |
             | throttles of a group | {core.rules.Rules#MAX_THROTTLES}, of which the last {core.rules.Rules#RESERVED_FOR_FULL_THROTTLES} are reserved for throttles that hold an app completely, on all stores | the command is refused |
             | exemptions of a group | {core.rules.Rules#MAX_EXEMPTIONS} | the command is refused |
+            | pauses of a group | {core.rules.Rules#MAX_PAUSES} | the command is refused |
+            | apps that a pause excepts | {core.rules.Pause#MAX_EXCEPT_APPS} | the command is refused |
             | skipped hosts of a group | {core.rules.Rules#MAX_SKIPPED_HOSTS} | the command is refused |
             | duration of an exemption | {core.rules.Exemption#MAX_MINUTES:minutes} | the command is refused |
-            | duration of a throttle or a skipped host that is not permanent | {server.http.wire.RequestParameters#MAX_TTL_MINUTES:minutes} | the command is refused |
+            | duration of a throttle, a pause or a skipped host that is not permanent | {server.http.wire.RequestParameters#MAX_TTL_MINUTES:minutes} | the command is refused |
             | reason of a rule | {core.rules.RuleOrigin#MAX_REASON} characters | the command is refused |
 
             ## Nodes and stores

@@ -7,6 +7,7 @@ import dev.freno.core.check.Decision;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
@@ -251,6 +252,16 @@ final class SimulatedFrenoNode implements AutoCloseable {
     void recoverHost(InstanceKey host) {
         skipped.remove(host);
         applyRuleCommand(new RuleCommand.RecoverHost(host.toString(), ruleOrigin()));
+    }
+
+    /** Pauses all apps except the given one, and except the app whose plain checks the oracle of the lag verifies. */
+    void pauseAppsExcept(String app) {
+        applyRuleCommand(
+                new RuleCommand.PauseApps(new Pause(null, List.of(request.app(), app), Expiry.NEVER, ruleOrigin())));
+    }
+
+    void unpauseApps() {
+        applyRuleCommand(new RuleCommand.UnpauseApps(null, ruleOrigin()));
     }
 
     void recoverAllHosts() {

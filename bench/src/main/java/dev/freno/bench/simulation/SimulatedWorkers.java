@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Workers that ask the simulated node for turns, and the oracle for the answers: at the instant at which a worker may
- * write, a plain check of its app must be allowed, too. The workers write nothing, so they do not change the incidents
- * or the lag of a seed.
+ * write, a plain check of its app must be allowed, too, and no pause may hold the app. The workers write nothing, so
+ * they do not change the incidents or the lag of a seed.
  */
 final class SimulatedWorkers {
     private static final int MAX_WORKERS = 12;
     private static final int MAX_CHUNK_MILLIS = 400;
+    private static final int MAX_MILLIS_BETWEEN_PAUSES = 30_000;
+    private static final int MAX_PAUSE_MILLIS = 4_000;
     private static final List<Duration> WAIT_TIMES =
             List.of(Duration.ZERO, Duration.ofMillis(300), Duration.ofSeconds(3));
 
@@ -31,6 +33,9 @@ final class SimulatedWorkers {
     private @Nullable Connection connection;
     private int nextWorker;
     private int grantedTurns;
+
+    /** The app that the present pause excepts; null if there is no pause. */
+    private @Nullable String exceptedApp;
 
     /** The parts of one process of the node that answer workers. */
     private record Connection(Checker checker, TurnChecks turnChecks) {}
@@ -61,6 +66,25 @@ final class SimulatedWorkers {
                             CheckOrigin.CLIENT),
                     nextWorker++);
         }
+        schedulePause();
+    }
+
+    private void schedulePause() {
+        runWithin(MAX_MILLIS_BETWEEN_PAUSES, () -> {
+            exceptedApp = "app" + random.nextInt(4);
+            node.pauseAppsExcept(exceptedApp);
+            runWithin(MAX_PAUSE_MILLIS, this::endPause);
+        });
+    }
+
+    private void endPause() {
+        exceptedApp = null;
+        node.unpauseApps();
+        schedulePause();
+    }
+
+    private void runWithin(int maxMillis, Runnable task) {
+        world.scheduler.scheduleNodeTask(random.nextInt(1, maxMillis) * SimulatedCluster.MILLI, false, task);
     }
 
     int grantedTurns() {
@@ -68,8 +92,7 @@ final class SimulatedWorkers {
     }
 
     private void askAfterChunk(CheckRequest check, int worker) {
-        world.scheduler.scheduleNodeTask(
-                random.nextInt(1, MAX_CHUNK_MILLIS) * SimulatedCluster.MILLI, false, () -> ask(check, worker));
+        runWithin(MAX_CHUNK_MILLIS, () -> ask(check, worker));
     }
 
     /** One request in ten only ends a turn. After one in twenty, the worker dies and a new worker replaces it. */
@@ -84,7 +107,7 @@ final class SimulatedWorkers {
         var _ = asked.turnChecks
                 .answerCheck(check, options, random, "workers", world.scheduler.nowNanos() + wait.toNanos(), _ -> {})
                 .thenAccept(answer -> {
-                    verifyAnswer(answer, asked.checker.check(check));
+                    verifyAnswer(check.app(), answer, asked.checker.check(check));
                     askAfterChunk(check, random.nextInt(20) == 0 ? nextWorker++ : worker);
                 })
                 .exceptionally(bug -> {
@@ -106,7 +129,7 @@ final class SimulatedWorkers {
         return connection;
     }
 
-    private void verifyAnswer(TurnAnswer answer, CheckVerdict plainCheck) {
+    private void verifyAnswer(String app, TurnAnswer answer, CheckVerdict plainCheck) {
         boolean mayWrite =
                 switch (answer) {
                     case TurnAnswer.Granted _ -> true;
@@ -114,6 +137,10 @@ final class SimulatedWorkers {
                     case TurnAnswer.NoTurn _ -> false;
                 };
         grantedTurns += answer instanceof TurnAnswer.Granted ? 1 : 0;
+        boolean isPaused = exceptedApp != null && !exceptedApp.equals(app);
+        if (isPaused ? mayWrite : answer.verdict() instanceof CheckVerdict.Paused) {
+            wrongAnswerReceiver.accept(app + (isPaused ? " is" : " is not") + " paused, but gets " + answer);
+        }
         if (mayWrite && !plainCheck.isAllowed()) {
             wrongAnswerReceiver.accept(
                     "a turn is granted where a plain check is refused: " + answer + ", but " + plainCheck);

@@ -93,6 +93,10 @@ public final class CheckFlags {
         if (!blockingStore.isEmpty() && !blockingStore.equals(check.metricName())) {
             return "it requires " + blockingStore + ": " + check.message();
         }
+        String ruleReason = check.ruleReason() == null ? "" : " (" + check.ruleReason() + ")";
+        if (check.message().equals(CheckResponse.PAUSED_MESSAGE)) {
+            return "an operator has paused the apps" + ruleReason;
+        }
         String reason = DisplayFormat.nullToEmpty(check.reason());
         return switch (reason) {
             case "OK", "THRESHOLD_EXCEEDED" ->
@@ -105,7 +109,7 @@ public final class CheckFlags {
                                 ? "the app is exempted by the rule for "
                                 : "the app is throttled by the rule for ")
                         + check.rule()
-                        + (check.ruleReason() == null ? "" : " (" + check.ruleReason() + ")");
+                        + ruleReason;
             default -> check.message() + (host.isEmpty() ? "" : " (" + host + ")");
         };
     }

@@ -3,6 +3,7 @@ package dev.freno.cli.rules;
 import dev.freno.cli.request.NodeCommand.SingleRequestCommand;
 import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.cli.terminal.PauseText;
 import dev.freno.cli.terminal.Table;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.RulesResponse;
@@ -10,8 +11,9 @@ import dev.freno.server.responses.RulesResponse.RuleEntry;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 
-/** {@code freno throttled}: lists the throttles, skipped hosts and exemptions that are in force. */
-@Command(description = {"List throttled apps, exempt apps and skipped hosts.", "It shows who set each rule, and why."})
+/** {@code freno throttled}: lists the pauses, throttles, skipped hosts and exemptions that are in force. */
+@Command(
+        description = {"List pauses, throttles, exemptions and skipped hosts.", "It shows who set each rule, and why."})
 public final class ListRulesCommand extends SingleRequestCommand {
     @Override
     protected NodeRequest buildRequest() {
@@ -21,6 +23,10 @@ public final class ListRulesCommand extends SingleRequestCommand {
     @Override
     protected void printAnswer(JsonFields answer, PrintWriter out) {
         RulesResponse rules = RulesResponse.fromJson(answer);
+        if (!rules.pauses().isEmpty()) {
+            rules.pauses().forEach(pause -> out.println(PauseText.describe(pause) + "."));
+            out.println();
+        }
         Table apps = new Table("APP", "STORE", "REFUSED", "UNTIL", "BY", "REASON");
         for (RuleEntry rule : rules.throttles()) {
             Double ratio = rule.ratio();

@@ -7,13 +7,15 @@ import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.StatusResponse;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** The commands that set and remove rules: throttles, exemptions and skipped hosts. */
+/** The commands that set and remove rules: throttles, exemptions, pauses and skipped hosts. */
 public final class RuleCommands {
     private RuleCommands() {}
 
@@ -26,9 +28,11 @@ public final class RuleCommands {
         private @Nullable String reason;
 
         final NodeRequest buildRuleRequest(String method, String path, String name, @Nullable Duration duration) {
-            return new NodeRequest(path, name)
-                    .withMethod(method)
-                    .withParameter("ttlMinutes", duration == null ? null : roundUpToMinutes(duration))
+            return addRuleParameters(new NodeRequest(path, name).withMethod(method), duration);
+        }
+
+        final NodeRequest addRuleParameters(NodeRequest request, @Nullable Duration duration) {
+            return request.withParameter("ttlMinutes", duration == null ? null : roundUpToMinutes(duration))
                     .withParameter("reason", reason);
         }
 
@@ -82,17 +86,69 @@ public final class RuleCommands {
                 description = "Only on this store.")
         private @Nullable String store;
 
-        /**
-         * Builds the request for an app's rule. The store's type is removed, because rules name stores without a type.
-         */
         final NodeRequest buildRuleRequest(String method, String path, @Nullable Duration duration) {
-            String name = store == null ? null : store.substring(store.indexOf('/') + 1);
-            if (name != null && name.isBlank()) {
-                // An empty --store often comes from an unset shell variable. The node would apply the rule to all
-                // stores.
+            return buildRuleRequest(method, path, app, duration).withParameter("store_name", removeStoreType(store));
+        }
+    }
+
+    /** Removes the type from the value of {@code --store}, because rules name stores without a type. */
+    private static @Nullable String removeStoreType(@Nullable String store) {
+        String name = store == null ? null : store.substring(store.indexOf('/') + 1);
+        if (name != null && name.isBlank()) {
+            // An empty --store often comes from an unset shell variable. The node would apply the rule to all stores.
+            throw new NodeRequest.InvalidNameException("");
+        }
+        return name;
+    }
+
+    @Command(
+            description = {
+                "Hold all apps, whatever rules they have.",
+                "Their rules stay as they are. Read checks are not paused."
+            })
+    public static final class PauseCommand extends RuleCommand {
+        @Option(
+                names = {"-s", "--store"},
+                paramLabel = "STORE",
+                description = "Only on this store.")
+        private @Nullable String store;
+
+        @Option(
+                names = "--for",
+                paramLabel = "TIME",
+                description = "How long, rounded up to minutes, for example 30m; 0 for no end (default:"
+                        + " DefaultThrottleTTLMinutes of the node, usually 1h).")
+        private @Nullable Duration duration;
+
+        @Option(
+                names = "--except",
+                paramLabel = "APP",
+                description = "App that the pause does not hold; can be repeated.")
+        private List<String> exceptApps = new ArrayList<>();
+
+        @Override
+        protected NodeRequest buildRequest() {
+            if (exceptApps.contains("")) {
                 throw new NodeRequest.InvalidNameException("");
             }
-            return buildRuleRequest(method, path, app, duration).withParameter("store_name", name);
+            return addRuleParameters(new NodeRequest("/pause").withMethod("POST"), duration)
+                    .withParameter("store_name", removeStoreType(store))
+                    .withParameter("except", exceptApps.isEmpty() ? null : String.join(",", exceptApps));
+        }
+    }
+
+    @Command(description = "End a pause.")
+    public static final class UnpauseCommand extends RuleCommand {
+        @Option(
+                names = {"-s", "--store"},
+                paramLabel = "STORE",
+                description = "The store that freno pause has named.")
+        private @Nullable String store;
+
+        @Override
+        protected NodeRequest buildRequest() {
+            return addRuleParameters(new NodeRequest("/pause").withMethod("DELETE"), null)
+                    .withParameter("store_name", removeStoreType(store));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.freno.cli.status;
 
 import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.cli.terminal.PauseText;
 import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.ActiveRuleEntry;
@@ -9,6 +10,7 @@ import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.EventJson;
 import dev.freno.server.responses.LiveStatusUpdate;
 import dev.freno.server.responses.NodeSummary;
+import dev.freno.server.responses.PauseEntry;
 import dev.freno.server.responses.StoreStatus;
 import dev.freno.server.responses.StoreStatus.HostStatusRow;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ public final class NodeStatus {
     private List<ActiveRuleEntry> throttles = List.of();
     private List<ActiveRuleEntry> exemptions = List.of();
     private List<ActiveRuleEntry> skippedHosts = List.of();
+    private List<PauseEntry> pauses = List.of();
     private List<EventJson> events = List.of();
 
     /** Applies a snapshot or an update in the format of {@code /now}, with its texts sanitized by {@link TextSanitizer}. */
@@ -48,6 +51,7 @@ public final class NodeStatus {
         throttles = Objects.requireNonNullElse(update.throttles(), throttles);
         exemptions = Objects.requireNonNullElse(update.exemptions(), exemptions);
         skippedHosts = Objects.requireNonNullElse(update.skippedHosts(), skippedHosts);
+        pauses = Objects.requireNonNullElse(update.pauses(), pauses);
         update.removedStores().forEach(stores::remove);
         update.stores()
                 .forEach(store -> stores.merge(store.name(), StoreStatusView.of(store), StoreStatusView::mergeUpdate));
@@ -81,6 +85,11 @@ public final class NodeStatus {
 
     /** Returns the first line of the status, such as "1 of 3 stores refuses writes". */
     String summaryLine() {
+        boolean isHealthy = hasLeader() && stores.values().stream().allMatch(StoreStatusView::acceptsWrites);
+        return describeStores() + (pauses.isEmpty() ? "" : (isHealthy ? ", but" : ", and") + " apps are paused");
+    }
+
+    private String describeStores() {
         long refusing =
                 stores.values().stream().filter(store -> !store.acceptsWrites()).count();
         int count = stores.size();
@@ -119,11 +128,13 @@ public final class NodeStatus {
                         text.contains(" " + author + " ") ? "" : author, DisplayFormat.nullToEmpty(event.reason()));
     }
 
-    /** Describes each throttle, exemption and skipped host in a sentence without a full stop. */
+    /** Describes each pause, throttle, exemption and skipped host in a sentence without a full stop. */
     List<String> describeRules() {
-        return Stream.of(throttles, exemptions, skippedHosts)
-                .flatMap(List::stream)
-                .map(NodeStatus::describeRule)
+        return Stream.concat(
+                        pauses.stream().map(PauseText::describe),
+                        Stream.of(throttles, exemptions, skippedHosts)
+                                .flatMap(List::stream)
+                                .map(NodeStatus::describeRule))
                 .toList();
     }
 

@@ -2,6 +2,7 @@ package dev.freno.core.check;
 
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Exemption;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
 import org.jspecify.annotations.Nullable;
@@ -121,5 +122,10 @@ public record CheckRequest(
     /** Returns the active exemption for this check's app and store, or null if there is none. */
     public @Nullable Exemption findExemption(Rules rules, long nowMillis) {
         return rules.findExemption(foldedApp, storeName, requestedStoreName, nowMillis);
+    }
+
+    /** Returns the active pause that holds this check, or null. Read checks are never paused. */
+    public @Nullable Pause findPause(Rules rules, long nowMillis) {
+        return isRead ? null : rules.findPause(foldedApp, storeName, requestedStoreName, nowMillis);
     }
 }

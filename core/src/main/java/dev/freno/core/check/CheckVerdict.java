@@ -1,6 +1,7 @@
 package dev.freno.core.check;
 
 import dev.freno.core.rules.Exemption;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.StoreKey;
 import java.util.List;
@@ -159,6 +160,14 @@ public sealed interface CheckVerdict {
      * @param threshold the threshold of a read check; 0 for a write check
      */
     record AppDenied(Throttle rule, double threshold) implements CheckVerdict {
+        @Override
+        public CheckReason reason() {
+            return CheckReason.APP_DENIED;
+        }
+    }
+
+    /** A refusal by a pause. It has the reason of a throttle, so that clients of all versions treat both alike. */
+    record Paused(Pause rule) implements CheckVerdict {
         @Override
         public CheckReason reason() {
             return CheckReason.APP_DENIED;

@@ -7,6 +7,7 @@ import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Exemption;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
@@ -82,7 +83,7 @@ public final class Decision {
     /** Decides a check by the app's rules and the store's own metrics, ignoring the stores that it requires. */
     private static CheckVerdict decideSingleStore(CheckRequest request, CheckInputs inputs, RandomGenerator random) {
         CheckVerdict refusal =
-                request.origin() == CheckOrigin.INTERNAL ? null : refuseByThrottleOrPriority(request, inputs, random);
+                request.origin() == CheckOrigin.INTERNAL ? null : refuseByRuleOrPriority(request, inputs, random);
         if (refusal != null) {
             return refusal;
         }
@@ -174,14 +175,19 @@ public final class Decision {
             case CheckVerdict.Exempt exempt -> false;
             case CheckVerdict.LowPriorityDenied denied -> true;
             case CheckVerdict.AppDenied denied -> denied.rule().ratio() >= 1;
+            case CheckVerdict.Paused paused -> true;
             case CheckVerdict.UnknownStore unknown -> false;
             case CheckVerdict.MissingAppName none -> false;
             case CheckVerdict.NoLeader none -> false;
         };
     }
 
-    private static @Nullable CheckVerdict refuseByThrottleOrPriority(
+    private static @Nullable CheckVerdict refuseByRuleOrPriority(
             CheckRequest request, CheckInputs inputs, RandomGenerator random) {
+        Pause pause = request.findPause(inputs.rules(), inputs.now().epochMillis());
+        if (pause != null) {
+            return new CheckVerdict.Paused(pause);
+        }
         if (request.lowPriority() && inputs.lowPriorityMarked() && findExemption(request, inputs) == null) {
             return new CheckVerdict.LowPriorityDenied(requestedThreshold(request));
         }

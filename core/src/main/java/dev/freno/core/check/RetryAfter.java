@@ -1,5 +1,7 @@
 package dev.freno.core.check;
 
+import dev.freno.core.rules.Expiry;
+
 /**
  * Computes how long a refused client should wait before its next check. The delay equals the time for which the store
  * has been refusing, so a short spike delays a job little, and a long outage causes few checks.
@@ -28,13 +30,17 @@ public final class RetryAfter {
             case CheckVerdict.MetricsVerdict measured -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
             case CheckVerdict.LowPriorityDenied denied -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
             case CheckVerdict.AppDenied denied when denied.rule().ratio() < 1 -> 1;
-            case CheckVerdict.AppDenied denied ->
-                clampSeconds(Math.ceilDiv(denied.rule().expiry().epochMillis() - nowMillis, MILLIS_PER_SECOND));
+            case CheckVerdict.AppDenied denied -> secondsUntil(denied.rule().expiry(), nowMillis);
+            case CheckVerdict.Paused paused -> secondsUntil(paused.rule().expiry(), nowMillis);
             case CheckVerdict.UnknownStore unknown -> LONGEST_SECONDS;
             case CheckVerdict.MissingAppName none -> LONGEST_SECONDS;
             case CheckVerdict.NoLeader none -> 1;
             case CheckVerdict.Exempt exempt -> 0;
         };
+    }
+
+    private static int secondsUntil(Expiry expiry, long nowMillis) {
+        return clampSeconds(Math.ceilDiv(expiry.epochMillis() - nowMillis, MILLIS_PER_SECOND));
     }
 
     private static int clampSeconds(long seconds) {

@@ -1,7 +1,7 @@
 package dev.freno.core.rules;
 
-/** A throttle, an exemption or a skipped host. A rule applies until it expires or is removed. */
-public sealed interface Rule permits AppRule, SkippedHost {
+/** A throttle, an exemption, a pause or a skipped host. A rule applies until it expires or is removed. */
+public sealed interface Rule permits AppRule, Pause, SkippedHost {
     /** Returns the key that identifies this rule among the rules of its kind, in listings and in the backend. */
     String key();
 

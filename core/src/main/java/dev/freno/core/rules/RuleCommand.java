@@ -31,6 +31,16 @@ public sealed interface RuleCommand {
         String host();
     }
 
+    /** A command that changes the pause of one store, or the pause of all stores. */
+    sealed interface PauseCommand extends RuleCommand {
+        @Nullable String store();
+
+        /** Returns the {@linkplain Pause#key key} of the pause that this command changes. */
+        default String key() {
+            return Pause.keyOf(store());
+        }
+    }
+
     /**
      * Throttles an app. A null ratio or expiry keeps the value of the active rule for the same app and store. Without
      * such a rule, the ratio is 1 and the expiry is {@code defaultExpiry}.
@@ -111,6 +121,22 @@ public sealed interface RuleCommand {
             requireName(app);
         }
     }
+
+    /** Sets a pause, which replaces an earlier pause of exactly the same store. */
+    record PauseApps(Pause pause) implements PauseCommand {
+        @Override
+        public @Nullable String store() {
+            return pause.store();
+        }
+
+        @Override
+        public RuleOrigin origin() {
+            return pause.origin();
+        }
+    }
+
+    /** Ends the pause of exactly this store, or the pause of all stores. Does nothing if there is no such pause. */
+    record UnpauseApps(@Nullable String store, RuleOrigin origin) implements PauseCommand {}
 
     /**
      * The {@code skip-host} command, which makes checks ignore a host's metrics.

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All throttles, exemptions and skipped hosts of a group of freno nodes, as one immutable value. Finding a rule costs a
- * few hash lookups regardless of the number of rules; applying a command copies one map.
+ * All throttles, exemptions, pauses and skipped hosts of a group of freno nodes, as one immutable value. Finding a rule
+ * costs a few hash lookups regardless of the number of rules; applying a command copies one map.
  *
  * <p>Rules are stored under the names as given, so that nodes of all versions hold identical state. Lookups use
  * {@linkplain AppName#normalize normalized} names, so a rule for {@code Billing} also applies to {@code billing}.
@@ -37,11 +37,15 @@ public final class Rules {
     /** The maximum number of exemptions. A command that would add another is refused. */
     public static final int MAX_EXEMPTIONS = 1_000;
 
+    /** The maximum number of pauses. A command that would add another is refused. */
+    public static final int MAX_PAUSES = 1_000;
+
     /** The maximum number of hosts that operators can exclude with {@code skip-host}. Further commands are refused. */
     public static final int MAX_SKIPPED_HOSTS = 10_000;
 
     private final RulesByApp<Throttle> throttles;
     private final RulesByApp<Exemption> exemptions;
+    private final PausesByStore pauses;
     private final Map<String, SkippedHost> skippedHosts;
 
     /** The {@code skip-host} rules, keyed by lower-case host name because host names are case-insensitive. */
@@ -50,10 +54,12 @@ public final class Rules {
     private Rules(
             RulesByApp<Throttle> throttles,
             RulesByApp<Exemption> exemptions,
+            PausesByStore pauses,
             Map<String, SkippedHost> skippedHosts,
             Map<String, List<SkippedHost>> hostsByName) {
         this.throttles = throttles;
         this.exemptions = exemptions;
+        this.pauses = pauses;
         this.skippedHosts = skippedHosts;
         this.hostsByName = hostsByName;
     }
@@ -70,16 +76,22 @@ public final class Rules {
     public static Rules of(Collection<? extends Rule> rules) {
         List<Throttle> throttles = new ArrayList<>();
         List<Exemption> exemptions = new ArrayList<>();
+        Map<String, Pause> pauses = new HashMap<>();
         Map<String, SkippedHost> hosts = new HashMap<>();
         for (Rule rule : rules) {
             switch (rule) {
                 case Throttle throttle -> throttles.add(throttle);
                 case Exemption exemption -> exemptions.add(exemption);
+                case Pause pause -> pauses.put(pause.key(), pause);
                 case SkippedHost host -> hosts.put(host.host(), host);
             }
         }
         return new Rules(
-                RulesByApp.of(throttles), RulesByApp.of(exemptions), Map.copyOf(hosts), indexByLowerCaseName(hosts));
+                RulesByApp.of(throttles),
+                RulesByApp.of(exemptions),
+                new PausesByStore(pauses),
+                Map.copyOf(hosts),
+                indexByLowerCaseName(hosts));
     }
 
     private static Map<String, List<SkippedHost>> indexByLowerCaseName(Map<String, SkippedHost> hosts) {
@@ -117,6 +129,16 @@ public final class Rules {
      */
     public @Nullable Exemption findExemption(String app, String store, String otherName, long nowMillis) {
         return exemptions.findApplicableRule(app, store, otherName, nowMillis);
+    }
+
+    /** Returns the active pause that holds an app on a store, or null. The parameters are as for a throttle. */
+    public @Nullable Pause findPause(String app, String store, String otherName, long nowMillis) {
+        return pauses.findApplicablePause(app, store, otherName, nowMillis);
+    }
+
+    /** Returns the pause that a command would replace or end, even if it has expired; null if there is none. */
+    public @Nullable Pause findPauseChangedBy(RuleCommand.PauseCommand command) {
+        return pauses.byKey().get(command.key());
     }
 
     /**
@@ -187,7 +209,7 @@ public final class Rules {
                 yield commandsForNameVariants(
                         storedHostNames(r.host(), r.origin().atMillis()), removal, removal);
             }
-            case RuleCommand.DropExpired _ -> List.of(command);
+            case RuleCommand.PauseCommand _, RuleCommand.DropExpired _ -> List.of(command);
         };
     }
 
@@ -240,7 +262,7 @@ public final class Rules {
 
     /** Returns the number of stored rules, including expired ones. */
     public int size() {
-        return throttles.size() + exemptions.size() + skippedHosts.size();
+        return throttles.size() + exemptions.size() + pauses.byKey().size() + skippedHosts.size();
     }
 
     /**
@@ -251,9 +273,11 @@ public final class Rules {
         return switch (command) {
             case RuleCommand.ThrottleApp t -> throttles.findExactRule(t.app(), t.scope()) == null;
             case RuleCommand.ExemptApp e -> exemptions.findExactRule(e.app(), e.store()) == null;
+            case RuleCommand.PauseApps p -> !containsRule(p.pause());
             case RuleCommand.SkipHost s -> !skippedHosts.containsKey(s.host());
             case RuleCommand.UnthrottleApp _,
                     RuleCommand.UnexemptApp _,
+                    RuleCommand.UnpauseApps _,
                     RuleCommand.RecoverHost _,
                     RuleCommand.DropExpired _ -> false;
         };
@@ -307,6 +331,11 @@ public final class Rules {
         return exemptions.sortedRules();
     }
 
+    /** Returns all pauses, including expired ones: first the pause of all stores, then by store. */
+    public List<Pause> pauses() {
+        return pauses.sortedPauses();
+    }
+
     /** Returns all skip-host rules, including expired ones, ordered by host name. */
     public List<SkippedHost> skippedHosts() {
         return hostRules().stream().filter(rule -> !rule.isForgetCommand()).toList();
@@ -324,16 +353,17 @@ public final class Rules {
                 .toList();
     }
 
-    /** Returns all rules: first the throttles, then the exemptions, then the skipped hosts. */
+    /** Returns all rules: first the throttles, then the exemptions, the pauses and the skipped hosts. */
     public List<Rule> allRules() {
-        return Stream.<List<? extends Rule>>of(throttles(), exemptions(), hostRules())
+        return Stream.<List<? extends Rule>>of(throttles(), exemptions(), pauses(), hostRules())
                 .<Rule>flatMap(List::stream)
                 .toList();
     }
 
     private Stream<Rule> streamRules() {
         return Stream.concat(
-                Stream.concat(throttles.streamRules(), exemptions.streamRules()), skippedHosts.values().stream());
+                Stream.concat(throttles.streamRules(), exemptions.streamRules()),
+                Stream.concat(pauses.byKey().values().stream(), skippedHosts.values().stream()));
     }
 
     /** Returns whether a rule of the same kind is stored for the same app, store and alert, or for the same host. */
@@ -341,6 +371,7 @@ public final class Rules {
         return switch (rule) {
             case Throttle throttle -> throttles.findExactRule(throttle.app(), throttle.scope()) != null;
             case Exemption exemption -> exemptions.findExactRule(exemption.app(), exemption.store()) != null;
+            case Pause pause -> pauses.byKey().containsKey(pause.key());
             case SkippedHost host -> skippedHosts.containsKey(host.host());
         };
     }
@@ -379,6 +410,8 @@ public final class Rules {
                 withRule(new Exemption(exempt.app(), exempt.store(), exempt.expiry(), exempt.origin()));
             case RuleCommand.UnexemptApp end ->
                 acceptedResult(withExemptions(exemptions.withoutRule(end.app(), end.store())));
+            case RuleCommand.PauseApps(Pause pause) -> withPause(pause);
+            case RuleCommand.UnpauseApps end -> acceptedResult(withPauses(pauses.withoutPause(end.key())));
             case RuleCommand.SkipHost skip -> withRule(new SkippedHost(skip.host(), skip.expiry(), skip.origin()));
             case RuleCommand.RecoverHost recover -> acceptedResult(applyRecoverHost(recover));
             case RuleCommand.DropExpired drop -> acceptedResult(withoutExpiredRules(drop.atMillis()));
@@ -390,6 +423,7 @@ public final class Rules {
         return switch (rule) {
             case Throttle throttle -> withThrottle(throttle, RESERVED_FOR_FULL_THROTTLES);
             case Exemption exemption -> withExemption(exemption);
+            case Pause pause -> withPause(pause);
             case SkippedHost host -> withSkippedHost(host);
         };
     }
@@ -436,7 +470,7 @@ public final class Rules {
 
     @SuppressWarnings("ReferenceEquality") // An unchanged rule set is returned as the same object.
     private Rules withThrottles(RulesByApp<Throttle> changed) {
-        return changed == throttles ? this : new Rules(changed, exemptions, skippedHosts, hostsByName);
+        return changed == throttles ? this : new Rules(changed, exemptions, pauses, skippedHosts, hostsByName);
     }
 
     private ApplyResult withExemption(Exemption exemption) {
@@ -447,7 +481,17 @@ public final class Rules {
 
     @SuppressWarnings("ReferenceEquality")
     private Rules withExemptions(RulesByApp<Exemption> changed) {
-        return changed == exemptions ? this : new Rules(throttles, changed, skippedHosts, hostsByName);
+        return changed == exemptions ? this : new Rules(throttles, changed, pauses, skippedHosts, hostsByName);
+    }
+
+    private ApplyResult withPause(Pause pause) {
+        return !containsRule(pause) && pauses.byKey().size() >= MAX_PAUSES
+                ? new ApplyResult(this, "there are already " + MAX_PAUSES + " pauses")
+                : acceptedResult(withPauses(pauses.withPause(pause)));
+    }
+
+    private Rules withPauses(PausesByStore changed) {
+        return changed.equals(pauses) ? this : new Rules(throttles, exemptions, changed, skippedHosts, hostsByName);
     }
 
     private ApplyResult withSkippedHost(SkippedHost host) {
@@ -469,7 +513,7 @@ public final class Rules {
     }
 
     private Rules withSkippedHosts(Map<String, SkippedHost> hosts) {
-        return new Rules(throttles, exemptions, hosts, indexByLowerCaseName(hosts));
+        return new Rules(throttles, exemptions, pauses, hosts, indexByLowerCaseName(hosts));
     }
 
     /** Returns these rules without the rules that have expired at the given time. */
@@ -485,16 +529,18 @@ public final class Rules {
         return other instanceof Rules rules
                 && throttles.equals(rules.throttles)
                 && exemptions.equals(rules.exemptions)
+                && pauses.equals(rules.pauses)
                 && skippedHosts.equals(rules.skippedHosts);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(throttles, exemptions, skippedHosts);
+        return Objects.hash(throttles, exemptions, pauses, skippedHosts);
     }
 
     @Override
     public String toString() {
-        return "Rules[throttles=" + throttles + ", exemptions=" + exemptions + ", skippedHosts=" + skippedHosts() + "]";
+        return "Rules[throttles=" + throttles + ", exemptions=" + exemptions + ", pauses=" + pauses()
+                + ", skippedHosts=" + skippedHosts() + "]";
     }
 }

@@ -1,5 +1,5 @@
 /**
- * The rules that operators and alerts set: throttled apps, exempt apps and skipped hosts.
+ * The rules that operators and alerts set: throttled apps, exempt apps, pauses and skipped hosts.
  * {@link dev.freno.core.rules.Rules} is the whole replicated state as one immutable value, and only a
  * {@link dev.freno.core.rules.RuleCommand} changes it. Applying a command reads no clock, so every node and every
  * replay of the log arrives at the same rules. Expiry is evaluated during each check.

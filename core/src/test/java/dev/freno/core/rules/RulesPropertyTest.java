@@ -30,7 +30,7 @@ class RulesPropertyTest {
     }
 
     private static RuleCommand anyCommand(RandomGenerator random, long now) {
-        return switch (random.nextInt(10)) {
+        return switch (random.nextInt(12)) {
             case 0 ->
                 new RuleCommand.UnthrottleApp(
                         RandomizedCheck.pickRandom(APPS, random), anyStore(random), RuleOrigin.ofTimestampOnly(0));
@@ -51,6 +51,13 @@ class RulesPropertyTest {
             case 5 ->
                 new RuleCommand.UnexemptApp(
                         RandomizedCheck.pickRandom(APPS, random), anyStore(random), RuleOrigin.ofTimestampOnly(0));
+            case 6 ->
+                new RuleCommand.PauseApps(new Pause(
+                        anyStore(random),
+                        List.of(RandomizedCheck.pickRandom(APPS, random)),
+                        anyExpiry(random, now),
+                        RuleOrigin.ofTimestampOnly(now)));
+            case 7 -> new RuleCommand.UnpauseApps(anyStore(random), RuleOrigin.ofTimestampOnly(0));
             default ->
                 new RuleCommand.ThrottleApp(
                         RandomizedCheck.pickRandom(APPS, random),
@@ -122,6 +129,8 @@ class RulesPropertyTest {
                         .isEqualTo(one.findThrottle(AppName.normalize(app), store, now));
                 assertThat(other.findExemption(AppName.normalize(app), store, now))
                         .isEqualTo(one.findExemption(AppName.normalize(app), store, now));
+                assertThat(other.findPause(AppName.normalize(app), store, store, now))
+                        .isEqualTo(one.findPause(AppName.normalize(app), store, store, now));
             }
         }
         for (InstanceKey host : INSTANCES) {
@@ -168,6 +177,7 @@ class RulesPropertyTest {
             case RuleCommand.UnthrottleApp unthrottle -> rules.remove(unthrottle.app() + "|" + unthrottle.store());
             case RuleCommand.ExemptApp exempt -> {}
             case RuleCommand.UnexemptApp end -> {}
+            case RuleCommand.PauseCommand pause -> {}
             case RuleCommand.SkipHost skip -> {}
             case RuleCommand.RecoverHost recover -> {}
             case RuleCommand.DropExpired drop -> {}

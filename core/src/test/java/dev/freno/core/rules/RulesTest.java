@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.freno.core.store.InstanceKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -479,5 +480,16 @@ class RulesTest {
         Rules longer = before.applyCommand(new RuleCommand.SkipHost("h", TEN_MINUTES, RuleOrigin.ofTimestampOnly(NOW)))
                 .rules();
         assertThat(before.hasSameSkippedHosts(longer)).isFalse();
+    }
+
+    @Test
+    void pauseBeyondTheLimitIsRefusedUnlessItReplacesOne() {
+        List<Pause> pauses = IntStream.rangeClosed(0, Rules.MAX_PAUSES)
+                .mapToObj(i -> new Pause("store" + i, List.of(), Expiry.NEVER, RuleOrigin.UNKNOWN))
+                .toList();
+        Rules full = Rules.of(pauses.subList(0, Rules.MAX_PAUSES));
+
+        assertThat(full.withRule(pauses.getLast()).refusal()).isEqualTo("there are already 1000 pauses");
+        assertThat(full.withRule(pauses.getFirst()).refusal()).isNull();
     }
 }

@@ -1,6 +1,8 @@
 package dev.freno.server.events;
 
+import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.AppRule;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.server.events.Event.EventKind;
@@ -64,6 +66,7 @@ public record EventEntry(
         Object store = event.store();
         Object host = event.host();
         String app = null;
+        boolean isPause = false;
         switch (event) {
             case Event.RuleCommandHandled(RuleCommand.AppCommand of, var _, var _) -> {
                 store = of.store();
@@ -75,13 +78,22 @@ public record EventEntry(
                 app = of.app();
             }
             case Event.RuleExpired(SkippedHost of) -> host = of.host();
+            case Event.RuleCommandHandled(RuleCommand.PauseCommand of, var _, var _) -> {
+                store = of.store();
+                isPause = true;
+            }
+            case Event.RuleExpired(Pause of) -> {
+                store = of.store();
+                isPause = true;
+            }
             default -> {}
         }
         String text = event.textForJournalAndWebhooks(node);
         // Capitalize the sentence, unless it begins with the name of a store, host, app or node.
         String member = event instanceof Event.MemberReachabilityChanged it ? it.member() : node;
-        boolean beginsWithName =
-                Stream.of(store, host, app, member).anyMatch(name -> name != null && text.startsWith(name.toString()));
+        boolean beginsWithName = !isPause
+                && Stream.of(store, host, app, member)
+                        .anyMatch(name -> name != null && text.startsWith(name.toString()));
         RequestSender sender = event.sender();
         return new EventEntry(
                 id,
@@ -92,7 +104,7 @@ public record EventEntry(
                 node,
                 store == null ? null : store.toString(),
                 host == null ? null : host.toString(),
-                app,
+                isPause ? AppName.ALL : app,
                 sender == null ? null : sender.who(),
                 sender == null ? null : sender.client(),
                 event instanceof Event.RuleCommandHandled it

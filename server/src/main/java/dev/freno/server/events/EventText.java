@@ -5,6 +5,7 @@ import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
@@ -40,6 +41,7 @@ public final class EventText {
                                 : " (" + rule.origin().reason() + ")");
             case Throttle rule -> describeRuleNoLongerActive("throttled", rule.app(), rule.store()) + TIME_IS_OVER;
             case Exemption rule -> describeRuleNoLongerActive("exempt", rule.app(), rule.store()) + TIME_IS_OVER;
+            case Pause rule -> describeEndedPause(rule.store()) + TIME_IS_OVER;
             case SkippedHost rule -> describeRuleNoLongerActive("skipped", rule.host(), null) + TIME_IS_OVER;
         };
     }
@@ -62,6 +64,8 @@ public final class EventText {
             case RuleCommand.UnthrottleApp it -> describeRuleNoLongerActive("throttled", it.app(), it.store());
             case RuleCommand.ExemptApp it -> describeExemption(it.app(), it.store(), it.expiry());
             case RuleCommand.UnexemptApp it -> describeRuleNoLongerActive("exempt", it.app(), it.store());
+            case RuleCommand.PauseApps it -> describePause(it.pause());
+            case RuleCommand.UnpauseApps it -> describeEndedPause(it.store());
             case RuleCommand.SkipHost it when it.forgottenHost() != null -> it.forgottenHost() + " is forgotten";
             case RuleCommand.SkipHost it -> it.host() + " is skipped" + expirySuffix(it.expiry());
             case RuleCommand.RecoverHost it -> describeRuleNoLongerActive("skipped", it.host(), null);
@@ -121,6 +125,36 @@ public final class EventText {
     /** Describes an exemption that is in force, including who set it. */
     public static String describe(Exemption rule) {
         return describeExemption(rule.app(), rule.store(), rule.expiry()) + senderSuffix(rule.origin());
+    }
+
+    /** Describes a pause that is in force, including who set it. */
+    public static String describe(Pause rule) {
+        return describePause(rule) + senderSuffix(rule.origin());
+    }
+
+    /** Describes a skip that is in force, including who set it. */
+    public static String describe(SkippedHost rule) {
+        return rule.host() + " is skipped" + expirySuffix(rule.expiry()) + senderSuffix(rule.origin());
+    }
+
+    private static String describePause(Pause rule) {
+        String except = rule.exceptApps().isEmpty() ? "" : " except " + String.join(", ", rule.exceptApps());
+        return "all apps" + except + " are paused" + storeSuffix(rule.store()) + expirySuffix(rule.expiry());
+    }
+
+    /** The text does not claim that apps may write, because another pause may still hold them. */
+    private static String describeEndedPause(@Nullable String store) {
+        return "the pause" + storeSuffix(store) + " is over";
+    }
+
+    /** Lists the pauses that still hold apps after a command; "" if there are none. */
+    public static String describeRemainingPauses(List<Pause> pauses, String heldApps) {
+        String on = formatList(
+                " A pause still holds " + heldApps + " on ",
+                pauses.stream()
+                        .map(pause -> pause.store() == null ? "all stores" : pause.store())
+                        .toList());
+        return on.isEmpty() ? "" : on + ".";
     }
 
     private static String describeThrottle(

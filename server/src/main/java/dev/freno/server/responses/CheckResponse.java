@@ -29,6 +29,9 @@ public record CheckResponse(
         String rule,
         @Nullable String ruleReason,
         @Nullable String suggestedStore) {
+    /** The message of a check that a pause refuses. */
+    public static final String PAUSED_MESSAGE = "Paused by an operator";
+
     public static CheckResponse fromJson(JsonFields json) {
         return new CheckResponse(
                 (int) json.getLong("StatusCode", 0),

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param isFullSnapshot whether this message replaces all earlier ones. It is derived from the field {@code You}, so it
  *     is also true for the changes that {@code /now?after=} returns, which the command line never requests
  * @param node the state of the node itself; null if it is unchanged
- * @param throttles all active throttles; null if they are unchanged, as with {@code exemptions} and
+ * @param throttles all active throttles; null if they are unchanged, as with {@code exemptions}, {@code pauses} and
  *     {@code skippedHosts}
  * @param stores the new and changed stores
  * @param removedStores the names of the stores that are no longer served, as {@code type/name}
@@ -26,6 +26,7 @@ public record LiveStatusUpdate(
         @Nullable List<ActiveRuleEntry> throttles,
         @Nullable List<ActiveRuleEntry> exemptions,
         @Nullable List<ActiveRuleEntry> skippedHosts,
+        @Nullable List<PauseEntry> pauses,
         List<StoreStatus> stores,
         List<String> removedStores,
         List<EventJson> events) {
@@ -46,6 +47,7 @@ public record LiveStatusUpdate(
                 readRulesIfPresent(json, THROTTLES),
                 readRulesIfPresent(json, EXEMPTIONS),
                 readRulesIfPresent(json, SKIPPED_HOSTS),
+                json.hasField(PauseEntry.LIST) ? json.mapObjectArray(PauseEntry.LIST, PauseEntry::fromJson) : null,
                 json.mapObjectArray(STORES, StoreStatus::fromJson),
                 json.getObject(REMOVED).getStrings(STORES),
                 json.mapObjectArray(EVENTS, EventJson::fromJson));

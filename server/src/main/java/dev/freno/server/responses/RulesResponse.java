@@ -1,13 +1,16 @@
 package dev.freno.server.responses;
 
+import dev.freno.core.rules.Expiry;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The response of {@code /rules}: all active rules, each with who set it, when and why. */
-public record RulesResponse(List<RuleEntry> throttles, List<RuleEntry> skippedHosts, List<RuleEntry> exemptions)
+public record RulesResponse(
+        List<RuleEntry> throttles, List<RuleEntry> skippedHosts, List<RuleEntry> exemptions, List<PauseEntry> pauses)
         implements JsonWritable {
     /** The expiry time of a rule that never expires. The original freno writes it so, as the zero time of Go. */
     public static final String NEVER_EXPIRES = "0001-01-01T00:00:00Z";
@@ -63,17 +66,25 @@ public record RulesResponse(List<RuleEntry> throttles, List<RuleEntry> skippedHo
         }
     }
 
+    public static String formatExpiry(Expiry expiry) {
+        return expiry.isPermanent()
+                ? NEVER_EXPIRES
+                : Instant.ofEpochMilli(expiry.epochMillis()).toString();
+    }
+
     public static RulesResponse fromJson(JsonFields json) {
         return new RulesResponse(
                 json.mapObjectArray("Throttles", rule -> RuleEntry.fromJson(rule, false)),
                 json.mapObjectArray("SkippedHosts", rule -> RuleEntry.fromJson(rule, true)),
-                json.mapObjectArray("Exemptions", rule -> RuleEntry.fromJson(rule, false)));
+                json.mapObjectArray("Exemptions", rule -> RuleEntry.fromJson(rule, false)),
+                json.mapObjectArray(PauseEntry.LIST, PauseEntry::fromJson));
     }
 
     @Override
     public void write(JsonWriter json) {
         json.putRecords("Throttles", throttles)
                 .putRecords("SkippedHosts", skippedHosts)
-                .putRecords("Exemptions", exemptions);
+                .putRecords("Exemptions", exemptions)
+                .putRecords(PauseEntry.LIST, pauses);
     }
 }

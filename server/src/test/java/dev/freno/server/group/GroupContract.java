@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.rules.Alert;
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleCommand.RecoverHost;
 import dev.freno.core.rules.RuleCommand.SkipHost;
@@ -140,6 +141,28 @@ public abstract class GroupContract {
 
         assertThat(group.rules().throttles()).containsExactly(new Throttle("b", "main1", 1.0, Expiry.NEVER, origin));
         assertThat(group.rules().skippedHosts()).containsExactly(new SkippedHost("10.0.0.2:3306", later, origin));
+    }
+
+    @Test
+    void pausesSurviveARestartAndEndOneByOne() throws Exception {
+        Pause everywhere = new Pause(null, List.of("größe", "batch:urgent"), Expiry.NEVER, origin);
+        Pause ofStore = new Pause("main1", List.of(), Expiry.afterMinutes(now(), 5), origin);
+        Group group = openAndAwaitLeadership();
+        for (RuleCommand command : List.of(
+                new RuleCommand.UnpauseApps(null, origin),
+                new RuleCommand.PauseApps(new Pause(null, List.of("replaced"), ofStore.expiry(), origin)),
+                new RuleCommand.PauseApps(everywhere),
+                new RuleCommand.PauseApps(ofStore))) {
+            assertThat(submit(group, command)).isEqualTo(new CommandResult.Committed());
+        }
+        group.close();
+
+        Group restarted = openAndAwaitLeadership();
+
+        assertThat(restarted.rules().pauses()).containsExactly(everywhere, ofStore);
+        assertThat(submit(restarted, new RuleCommand.UnpauseApps(null, origin)))
+                .isEqualTo(new CommandResult.Committed());
+        assertThat(restarted.rules().pauses()).containsExactly(ofStore);
     }
 
     @Test

@@ -359,13 +359,14 @@ class ControlContractTest {
         done("/skip-host/replica-3/ttl/5?reason=+");
 
         assertThat(node.get("/rules").body())
-                .isEqualTo("{\"Throttles\":[{\"App\":\"a\",\"Store\":\"ok\",\"Ratio\":1,"
-                        + "\"ExpireAt\":\"0001-01-01T00:00:00Z\",\"SetAt\":\"2026-01-02T03:04:05Z\","
-                        + "\"From\":\"127.0.0.1\",\"Reason\":\"index build, ask ops\"}],"
-                        + "\"SkippedHosts\":[{\"Host\":\"replica-2\",\"ExpireAt\":\"2026-01-02T03:09:05Z\","
-                        + "\"SetAt\":\"2026-01-02T03:04:05Z\",\"From\":\"127.0.0.1\",\"Reason\":\""
-                        + "ä".repeat(200) + "\"},{\"Host\":\"replica-3\",\"ExpireAt\":\"2026-01-02T03:09:05Z\","
-                        + "\"SetAt\":\"2026-01-02T03:04:05Z\",\"From\":\"127.0.0.1\"}],\"Exemptions\":[]}\n");
+                .isEqualTo(
+                        "{\"Throttles\":[{\"App\":\"a\",\"Store\":\"ok\",\"Ratio\":1,"
+                                + "\"ExpireAt\":\"0001-01-01T00:00:00Z\",\"SetAt\":\"2026-01-02T03:04:05Z\","
+                                + "\"From\":\"127.0.0.1\",\"Reason\":\"index build, ask ops\"}],"
+                                + "\"SkippedHosts\":[{\"Host\":\"replica-2\",\"ExpireAt\":\"2026-01-02T03:09:05Z\","
+                                + "\"SetAt\":\"2026-01-02T03:04:05Z\",\"From\":\"127.0.0.1\",\"Reason\":\""
+                                + "ä".repeat(200) + "\"},{\"Host\":\"replica-3\",\"ExpireAt\":\"2026-01-02T03:09:05Z\","
+                                + "\"SetAt\":\"2026-01-02T03:04:05Z\",\"From\":\"127.0.0.1\"}],\"Exemptions\":[],\"Pauses\":[]}\n");
         assertThat(throttled())
                 .isEqualTo("{\"a/ok\":{\"ExpireAt\":\"0001-01-01T00:00:00Z\",\"Ratio\":1,"
                         + "\"Reason\":\"index build, ask ops\"}}\n");

@@ -193,6 +193,15 @@ class OpenApiTest {
         assertDescribed("/check-if-exists/:app/:storeType/:storeName", "/check-if-exists/app/mysql/missing");
     }
 
+    @Test
+    void pauseMatchesTheSchema() throws IOException {
+        node.request("POST", "/pause?store=paused&except=a&reason=failover");
+
+        assertDescribed("/check/:app/:storeType/:storeName", "/check/app/mysql/paused");
+        assertDescribed("/explain/:app/:storeType/:storeName", "/explain/app/mysql/paused");
+        assertDescribed("/rules", "/rules");
+    }
+
     private static void assertDescribed(String route, String target) throws IOException {
         Response response = node.get(target);
         assertThat(api.findSchemaViolations(route, "get", response.status(), response.body()))

@@ -61,7 +61,9 @@ class ResponsesTest {
             {"Throttles":[{"App":"a","Store":"main1","Alert":"c0ffee","Ratio":0.5,"ExpireAt":"0001-01-01T00:00:00Z",
             "SetAt":"2026-01-02T03:04:05Z","By":"alice","From":"10.0.0.1","Reason":"late"}],
             "SkippedHosts":[{"Host":"db1","ExpireAt":"2026-01-02T04:04:05Z","SetAt":"2026-01-02T03:04:05Z"}],
-            "Exemptions":[{"App":"b","ExpireAt":"2026-01-02T04:04:05Z","SetAt":"2026-01-02T03:04:05Z"}]}""");
+            "Exemptions":[{"App":"b","ExpireAt":"2026-01-02T04:04:05Z","SetAt":"2026-01-02T03:04:05Z"}],
+            "Pauses":[{"Store":"main1","Except":["a"],"ExpireAt":"2026-01-02T04:04:05Z","SetAt":"2026-01-02T03:04:05Z",
+            "By":"alice","From":"10.0.0.1","Reason":"late"}]}""");
         assertRoundTrip(AppRuleSummary::fromJson, """
             {"ExpireAt":"2036-12-16T21:31:19.274290178+01:00","Ratio":1,"Reason":"late"}""");
     }
@@ -149,6 +151,6 @@ class ResponsesTest {
         assertThat(LiveStatusUpdate.fromJson(parse("""
             {"Now":5,"Rules":[],"Gone":{"Stores":["mysql/a"],"Apps":["b"]}}""")))
                 .isEqualTo(new LiveStatusUpdate(
-                        5, false, null, List.of(), null, null, List.of(), List.of("mysql/a"), List.of()));
+                        5, false, null, List.of(), null, null, null, List.of(), List.of("mysql/a"), List.of()));
     }
 }

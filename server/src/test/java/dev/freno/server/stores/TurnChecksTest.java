@@ -7,6 +7,7 @@ import dev.freno.core.check.CheckRequest;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
@@ -164,6 +165,33 @@ class TurnChecksTest {
         recordLag(store, 0);
         advance(3_000);
         assertPlain(waiting, CheckReason.APP_DENIED);
+    }
+
+    @Test
+    void pauseHoldsAWaitingWorkerUntilThePauseEnds() {
+        var waiting = fillWindow(ARCHIVER);
+        group.rules = Rules.of(List.of(new Pause(null, List.of("urgent"), Expiry.NEVER, RuleOrigin.UNKNOWN)));
+        recordLag(store, 0);
+        advance(1_000);
+
+        assertThat(waiting).isNotDone();
+        assertGranted(askForTurn(CheckRequest.forWriteCheck("urgent", "mysql", "main1"), "u1"));
+
+        group.rules = Rules.NONE;
+        recordLag(store, 0);
+        assertGranted(waiting);
+    }
+
+    @Test
+    void pauseOfOneNameOfTheFallbackStoreHoldsOnlyTheWorkersOfThatName() {
+        var paused = fillWindow(CheckRequest.forWriteCheck("archiver", "mysql", "shard7"));
+        group.rules = Rules.of(List.of(new Pause("shard7", List.of(), Expiry.NEVER, RuleOrigin.UNKNOWN)));
+        var other = askForTurn(CheckRequest.forWriteCheck("archiver", "mysql", "shard8"), "w2");
+        recordLag(store, 0);
+        advance(3_000);
+
+        assertPlain(paused, CheckReason.APP_DENIED);
+        assertGranted(other);
     }
 
     @Test

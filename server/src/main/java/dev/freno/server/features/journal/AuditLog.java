@@ -1,6 +1,7 @@
 package dev.freno.server.features.journal;
 
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
@@ -263,6 +264,13 @@ final class AuditLog implements AutoCloseable {
                                 .putIfNotNull("until", formatExpiry(details.expiry()));
                     case RuleCommand.UnexemptApp details ->
                         writeAppAndStore(beginAuditLine(at, "unexempt-app", sender), details);
+                    case RuleCommand.PauseApps(Pause pause) ->
+                        beginAuditLine(at, "pause", sender)
+                                .putIfNotNull("store", pause.store())
+                                .put("except", pause.exceptApps())
+                                .putIfNotNull("until", formatExpiry(pause.expiry()));
+                    case RuleCommand.UnpauseApps details ->
+                        beginAuditLine(at, "unpause", sender).putIfNotNull("store", details.store());
                     case RuleCommand.SkipHost details
                     when details.forgottenHost() != null ->
                         beginAuditLine(at, "forget-host", sender).put("host", details.forgottenHost());

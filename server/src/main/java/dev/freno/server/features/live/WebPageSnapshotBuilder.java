@@ -22,6 +22,7 @@ import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.LiveStatusUpdate;
 import dev.freno.server.responses.NodeSummary;
+import dev.freno.server.responses.PauseEntry;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.WaitingCheckCounts;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
@@ -243,6 +244,9 @@ final class WebPageSnapshotBuilder {
                         .toList());
         addRules(LiveStatusUpdate.SKIPPED_HOSTS, rules.skippedHosts());
         addRules(LiveStatusUpdate.EXEMPTIONS, rules.exemptions());
+        List<PauseEntry> pauses = rules.pauses().stream().map(PauseEntry::of).toList();
+        snapshot.putJsonFragment(
+                PauseEntry.LIST, pauses, () -> JsonWriter.startObject().putRecords(PauseEntry.LIST, pauses));
     }
 
     /**
@@ -392,7 +396,8 @@ final class WebPageSnapshotBuilder {
                                 .map(WaitingCheckCounts.WaitingApp::name))
                 .distinct()
                 .filter(app -> !waitForStore.contains(app))
-                .filter(app -> AppName.selfAndAncestors(app).stream().anyMatch(throttled::contains))
+                .filter(app -> AppName.selfAndAncestors(app).stream().anyMatch(throttled::contains)
+                        || node.checker().isPaused(app, store, node.moments().now()))
                 .sorted()
                 .toList();
     }
@@ -412,10 +417,7 @@ final class WebPageSnapshotBuilder {
     private static ActiveRuleEntry toActiveRuleEntry(Rule rule) {
         return new ActiveRuleEntry(
                 rule instanceof SkippedHost,
-                switch (rule) {
-                    case AppRule appRule -> appRule.app();
-                    case SkippedHost host -> host.host();
-                },
+                rule instanceof AppRule appRule ? appRule.app() : rule.key(),
                 rule instanceof AppRule appRule ? appRule.store() : null,
                 rule instanceof Throttle throttle ? Double.valueOf(throttle.ratio()) : null,
                 rule.origin().atMillis(),

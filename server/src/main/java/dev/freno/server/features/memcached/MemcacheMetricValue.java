@@ -33,13 +33,14 @@ record MemcacheMetricValue(double value, long atNanos, boolean isAlmostStale) {
      * Returns the value to publish in memcached for a store, usually the replication lag. Returns null if there is no
      * fresh value. Also returns null if the value would mislead clients because freno refuses writes for a different
      * reason: another metric is too high, a store that this store depends on is unhealthy, the store is recovering from
-     * an overload, or another freno group reports the store as unhealthy.
+     * an overload, apps are paused, or another freno group reports the store as unhealthy.
      */
     static @Nullable MemcacheMetricValue of(LiveStore store, StoreRegistry stores, Checker checker, Moment now) {
         StoreState state = store.state();
         HighestValue published = findValueToPublish(state);
         if (published == null
                 || state.readOnlyPrimary() != null
+                || checker.isPaused(AppName.ALL, store.key(), now)
                 || !checker.isStoreHealthy(buildCheckBeforePublishing(state.spec(), published.value()), store, now)
                 || !stores.requiredStores(store).values().stream()
                         .allMatch(other -> checker.isStoreHealthy(other, now))) {

@@ -13,8 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -62,9 +64,10 @@ final class BackendRuleStore {
     private final RuleAuthorTable origins = new RuleAuthorTable();
     private final OutageTracker tooMany = new OutageTracker();
     private final Semaphore inFlightPermits = new Semaphore(MAX_IN_FLIGHT);
+    private final Set<RuleTable> unusableTables = ConcurrentHashMap.newKeySet();
     private volatile Rules rules = Rules.NONE;
     private volatile boolean hasLoadedRules;
-    private boolean isMissingTableLogged;
+
     private boolean isCommitting;
     private boolean isLastCommitUnknown;
 
@@ -135,19 +138,18 @@ final class BackendRuleStore {
         List<Rule> loaded = new ArrayList<>();
         boolean isTooMany = false;
         for (RuleTable table : RuleTable.values()) {
-            List<Optional<Rule>> rows = table == RuleTable.EXEMPTIONS
-                    ? readExemptions(connection, now)
-                    : table.readActiveRules(connection, origins, now);
+            List<Optional<Rule>> rows = readTable(connection, table, now);
             isTooMany |= rows.size() > table.maxRules;
             rows.stream().limit(table.maxRules).flatMap(Optional::stream).forEach(loaded::add);
         }
         if (isTooMany && tooMany.recordFailure()) {
             LOG.error(
-                    "the backend holds more than {} throttles, {} skipped hosts or {} exemptions:"
+                    "the backend holds more than {} throttles, {} skipped hosts, {} exemptions or {} pauses:"
                             + " the excess rules, last in the order of names, are not in force",
                     Rules.MAX_THROTTLES,
                     Rules.MAX_SKIPPED_HOSTS,
-                    Rules.MAX_EXEMPTIONS);
+                    Rules.MAX_EXEMPTIONS,
+                    Rules.MAX_PAUSES);
         } else if (!isTooMany && tooMany.recordSuccess()) {
             LOG.info("the number of rules in the backend is within the limits: all are in force again");
         }
@@ -155,26 +157,34 @@ final class BackendRuleStore {
         return rules;
     }
 
-    /** Reads the exemptions. Returns none if {@code exempt_apps} is unusable, because older schemas lack that table. */
-    private List<Optional<Rule>> readExemptions(Connection connection, long nowMillis) throws SQLException {
+    /**
+     * Reads the rules of one table. If an optional table is unusable, exemptions end, but pauses stay in force unless
+     * their table was dropped: a revoked privilege must not let jobs write.
+     */
+    private List<Optional<Rule>> readTable(Connection connection, RuleTable table, long nowMillis) throws SQLException {
         try {
-            return RuleTable.EXEMPTIONS.readActiveRules(connection, origins, nowMillis);
+            List<Optional<Rule>> rows = table.readActiveRules(connection, origins, nowMillis);
+            unusableTables.remove(table);
+            return rows;
         } catch (SQLException e) {
-            if (!BackendErrors.isSchemaOrPrivilegeError(e)) {
+            if (!table.isOptionalAndUnusable(e)) {
                 throw e;
             }
-            if (!isMissingTableLogged) {
-                isMissingTableLogged = true;
-                LOG.info("{}; all else works", describeMissingExemptionsTable(e));
+            if (unusableTables.add(table)) {
+                LOG.info("{}; all else works", table.describeUnusableTable(e));
             }
-            return List.of();
+            return table == RuleTable.PAUSES && !BackendErrors.isMissingTable(e)
+                    ? rules.pauses().stream()
+                            .filter(pause -> pause.isActiveAt(nowMillis))
+                            .map(Optional::<Rule>of)
+                            .toList()
+                    : List.of();
         }
     }
 
-    /** Returns the message that explains why apps cannot be exempted, and how to create the missing table. */
-    private static String describeMissingExemptionsTable(SQLException error) {
-        return "no app can be exempt: the backend's table " + RuleTable.EXEMPTIONS.table + " cannot be used ("
-                + BackendErrors.describeError(error) + "); run `freno schema`, which prints it, and create it";
+    /** Returns false if the table of pauses is missing, or if this node's account may not read it. Thread-safe. */
+    boolean canReadPauses() {
+        return hasLoadedRules && !unusableTables.contains(RuleTable.PAUSES);
     }
 
     /** Replaces this node's rules, and notifies the listener if they have changed. */
@@ -207,6 +217,8 @@ final class BackendRuleStore {
         RuleTable.HOSTS.purgeExpiredRules(connection, nowMillis);
         purgeTableIfAccessible(() -> origins.deleteOrphanedRows(connection));
         purgeTableIfAccessible(() -> RuleTable.EXEMPTIONS.purgeExpiredRules(connection, nowMillis));
+        purgeTableIfAccessible(() -> RuleTable.PAUSES.purgeExpiredRules(connection, nowMillis));
+        purgeTableIfAccessible(() -> PauseReaderTable.purgeFormerNodes(connection));
     }
 
     /** Purges a table that older schemas lack, and ignores errors about a missing table or privilege. */
@@ -263,13 +275,14 @@ final class BackendRuleStore {
                 : null;
     }
 
-    /** Returns the primary key of the row that a command changes: {@code app}, {@code app/store} or the host. */
+    /** Returns the primary key of the row that a command changes: {@code app}, {@code app/store}, a store or a host. */
     private static String primaryKeyOf(RuleCommand command) {
         return switch (command) {
             case RuleCommand.AppCommand app -> {
                 String scope = app.scope();
                 yield scope == null ? app.app() : app.app() + "/" + scope;
             }
+            case RuleCommand.PauseCommand pause -> pause.key();
             case RuleCommand.HostCommand host -> host.host();
             case RuleCommand.DropExpired _ -> "";
         };
@@ -305,6 +318,12 @@ final class BackendRuleStore {
             readAllRules(connection);
             isLastCommitUnknown = false;
         }
+        String unsupported = command instanceof RuleCommand.PauseApps
+                ? PauseReaderTable.findWhyPauseIsUnsupported(connection, self)
+                : null;
+        if (unsupported != null) {
+            return new CommandResult.Refused(unsupported);
+        }
         JdbcStatements.executeUpdate(connection, "start transaction");
         Rules.ApplyResult change = writeRuleRow(connection, command, table);
         if (change.refusal() != null) {
@@ -335,8 +354,8 @@ final class BackendRuleStore {
         try {
             found = table.lockAndReadRule(connection, key);
         } catch (SQLException e) {
-            if (table == RuleTable.EXEMPTIONS && BackendErrors.isSchemaOrPrivilegeError(e)) {
-                return refusedCommandResult(describeMissingExemptionsTable(e));
+            if (table.isOptionalAndUnusable(e)) {
+                return refusedCommandResult(table.describeUnusableTable(e));
             }
             throw e;
         }

@@ -63,6 +63,23 @@ public final class BackendSchema {
               PRIMARY KEY (app_name)
             ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
+            -- Pauses, by store, or '' for all stores; without expires_at for ever.
+            -- The original has no such table, and its nodes ignore pauses.
+            CREATE TABLE IF NOT EXISTS paused_stores (
+              store_name VARCHAR(128) NOT NULL,
+              paused_at TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP,
+              expires_at TIMESTAMP NULL DEFAULT NULL,
+              except_apps VARCHAR(2600) NOT NULL DEFAULT '',
+              PRIMARY KEY (store_name)
+            ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+            -- Which nodes obey pauses. A pause is refused while service_health has others.
+            CREATE TABLE IF NOT EXISTS pause_readers (
+              service_id VARCHAR(260) NOT NULL,
+              last_seen_active TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP,
+              PRIMARY KEY (service_id)
+            ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
             -- Who set a rule, from where and why. The original has no such table,
             -- and its nodes need none.
             CREATE TABLE IF NOT EXISTS rule_origins (

@@ -20,7 +20,9 @@ record BackendTableValidator(String table, String nameColumn, int length) {
             new BackendTableValidator("throttled_apps", "app_name", 257),
             new BackendTableValidator("skipped_hosts", "host_name", 260),
             new BackendTableValidator(RuleAuthorTable.NAME, "rule_name", 260),
-            new BackendTableValidator(RuleTable.EXEMPTIONS.table, "app_name", 257));
+            new BackendTableValidator(RuleTable.EXEMPTIONS.table, "app_name", 257),
+            new BackendTableValidator(RuleTable.PAUSES.table, "store_name", 128),
+            new BackendTableValidator(PauseReaderTable.NAME, "service_id", 260));
 
     private static final String COLUMNS =
             "select coalesce(t.engine, 'a view'), c.column_name, c.character_maximum_length, c.collation_name,"
@@ -28,14 +30,10 @@ record BackendTableValidator(String table, String nameColumn, int length) {
                     + " from information_schema.tables t join information_schema.columns c using (table_schema, table_name)"
                     + " where t.table_schema = database() and t.table_name = ?";
 
-    /**
-     * Returns whether freno cannot work without this backend table. {@code service_health}, {@code rule_origins} and
-     * {@code exempt_apps} are optional.
-     */
+    /** Returns whether freno cannot work without this backend table. Each other table serves one feature. */
     boolean isTableRequired() {
-        return !table.equals("service_health")
-                && !table.equals(RuleAuthorTable.NAME)
-                && !table.equals(RuleTable.EXEMPTIONS.table);
+        return List.of("service_election", RuleTable.THROTTLES.table, RuleTable.HOSTS.table)
+                .contains(table);
     }
 
     /** Tests the SELECT, INSERT, UPDATE and DELETE privileges without changing rows, and throws if one is missing. */

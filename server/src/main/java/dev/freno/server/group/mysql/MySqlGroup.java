@@ -69,6 +69,7 @@ public final class MySqlGroup implements Group {
     private final BackendRuleStore ruleStore;
     private final LeaseElection election;
     private final HeartbeatTable health;
+    private final PauseReaderTable pauseReaders;
     private final AtomicBoolean handedOver = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
     private boolean notifiedLeading;
@@ -99,6 +100,7 @@ public final class MySqlGroup implements Group {
         lease.begin(LeaderLease.DISTANT_PAST);
         election = new LeaseElection(new LeaseTable(leaseLink, self), self, lease, moments, this::readRules, name);
         health = new HeartbeatTable(healthLink, self, name);
+        pauseReaders = new PauseReaderTable(healthLink, self);
     }
 
     /**
@@ -136,9 +138,16 @@ public final class MySqlGroup implements Group {
         leaseThread.runPeriodically(election::delayUntilNextRenewalOrPoll, election::renewOrAcquireLease);
         rulesThread.runPeriodically(() -> BackendRuleStore.RELOAD_INTERVAL, ruleStore::reloadRules);
         rulesThread.runPeriodically(() -> PURGE, this::purgeExpiredRules);
+        healthThread.runPeriodically(() -> HeartbeatTable.INTERVAL, this::confirmReadingPauses);
         healthThread.runPeriodically(() -> HeartbeatTable.INTERVAL, health::sendHeartbeatAndPollPeers);
         events.runPeriodically(() -> NOTIFY_INTERVAL, this::notifyLeadershipChange);
         copyThread.runPeriodically(() -> BackendRuleStore.RELOAD_INTERVAL, this::saveRulesToDisk);
+    }
+
+    private void confirmReadingPauses() {
+        if (ruleStore.canReadPauses()) {
+            pauseReaders.sendHeartbeat(!rules().pauses().isEmpty());
+        }
     }
 
     private void saveRulesToDisk() {
@@ -217,6 +226,7 @@ public final class MySqlGroup implements Group {
         if (isLeadershipForced() && !ruleStore.hasLoadedRules()) {
             all.add("This node has no copy of the rules, so it allows apps that are throttled");
         }
+        all.addAll(pauseReaders.warnings());
         return all;
     }
 

@@ -2,6 +2,7 @@ package dev.freno.server.group.mysql;
 
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
@@ -14,17 +15,19 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The three backend tables that hold rules. Times are written and read as epoch seconds, so time zones and the
+ * The backend tables that hold rules. Times are written and read as epoch seconds, so time zones and the
  * backend's clock do not affect them. The columns hold whole seconds, and the leader must see the same rule as all
  * other nodes, so each rule is {@linkplain #roundToSeconds rounded} before it is written.
  */
 enum RuleTable {
     THROTTLES("throttled_apps", "app_name", "throttled_at", Rules.MAX_THROTTLES),
     HOSTS("skipped_hosts", "host_name", "skipped_at", Rules.MAX_SKIPPED_HOSTS),
-    EXEMPTIONS("exempt_apps", "app_name", "exempt_at", Rules.MAX_EXEMPTIONS);
+    EXEMPTIONS("exempt_apps", "app_name", "exempt_at", Rules.MAX_EXEMPTIONS),
+    PAUSES("paused_stores", "store_name", "paused_at", Rules.MAX_PAUSES);
 
     private static final long SECOND = 1000;
     private static final int MAX_DELETED = 10_000;
@@ -42,11 +45,11 @@ enum RuleTable {
      */
     private static final String NO_END = "default(expires_at)";
 
-    private static final String END_OF_THROTTLE = "nullif(unix_timestamp(r.expires_at), 0)";
+    private static final String OPTIONAL_END = "nullif(unix_timestamp(r.expires_at), 0)";
 
     private static final String COLUMNS =
             "select convert(r.{name} using utf8mb4), cast({end} * 1000 as signed), {ratio},"
-                    + " cast(coalesce(unix_timestamp(r.{at}), 0) * 1000 as signed), ";
+                    + " cast(coalesce(unix_timestamp(r.{at}), 0) * 1000 as signed), {except}, ";
     private static final String PLAIN = COLUMNS + "null, null, null from {table} r";
 
     /**
@@ -76,6 +79,7 @@ enum RuleTable {
         return switch (command) {
             case RuleCommand.ThrottleApp _, RuleCommand.UnthrottleApp _ -> THROTTLES;
             case RuleCommand.ExemptApp _, RuleCommand.UnexemptApp _ -> EXEMPTIONS;
+            case RuleCommand.PauseCommand _ -> PAUSES;
             case RuleCommand.SkipHost _, RuleCommand.RecoverHost _ -> HOSTS;
             case RuleCommand.DropExpired _ -> null;
         };
@@ -85,8 +89,21 @@ enum RuleTable {
         return switch (rule) {
             case Throttle _ -> THROTTLES;
             case Exemption _ -> EXEMPTIONS;
+            case Pause _ -> PAUSES;
             case SkippedHost _ -> HOSTS;
         };
+    }
+
+    /** Returns whether an error means that this table is one that older schemas lack, and is missing or not granted. */
+    boolean isOptionalAndUnusable(SQLException error) {
+        return (this == EXEMPTIONS || this == PAUSES) && BackendErrors.isSchemaOrPrivilegeError(error);
+    }
+
+    /** Explains which feature needs this optional table, and how to create the table. */
+    String describeUnusableTable(SQLException error) {
+        return "no app can be " + (this == PAUSES ? "paused" : "exempt") + ": the backend's table " + table
+                + " cannot be used (" + BackendErrors.describeError(error)
+                + "); run `freno schema`, which prints it, and create it";
     }
 
     private String fillInSqlTemplate(String template) {
@@ -94,7 +111,8 @@ enum RuleTable {
                 .replace("{name}", name)
                 .replace("{at}", timeColumn)
                 .replace("{ratio}", this == THROTTLES ? "r.ratio" : "1e0")
-                .replace("{end}", this == THROTTLES ? END_OF_THROTTLE : "unix_timestamp(r.expires_at)");
+                .replace("{except}", this == PAUSES ? "r.except_apps" : "''")
+                .replace("{end}", this == THROTTLES || this == PAUSES ? OPTIONAL_END : "unix_timestamp(r.expires_at)");
     }
 
     /**
@@ -135,15 +153,16 @@ enum RuleTable {
         return toRule(
                 row.getString(1),
                 ratio != null && ratio >= 0 && ratio <= 1 ? ratio : 1.0,
+                row.getString(5),
                 until == null ? Expiry.NEVER : new Expiry(until),
-                new RuleOrigin(row.getString(5), row.getString(6), row.getLong(4), row.getString(7)));
+                new RuleOrigin(row.getString(6), row.getString(7), row.getLong(4), row.getString(8)));
     }
 
     /**
      * Builds a rule from a row's values. Returns empty for invalid rows that other programs may write, such as a
      * throttle without an app or an exemption without an expiry.
      */
-    Optional<Rule> toRule(String key, double ratio, Expiry expiry, RuleOrigin origin) {
+    Optional<Rule> toRule(String key, double ratio, String exceptApps, Expiry expiry, RuleOrigin origin) {
         // A rule's name is "app" or "app/store". Splitting it at the slash is safe, because app names contain none.
         int slash = key.indexOf('/');
         String app = slash < 0 ? key : key.substring(0, slash);
@@ -152,6 +171,7 @@ enum RuleTable {
                 switch (this) {
                     case THROTTLES -> !app.isEmpty();
                     case HOSTS -> !key.isEmpty();
+                    case PAUSES -> true;
                     case EXEMPTIONS -> !app.isEmpty() && !expiry.isPermanent();
                 };
         if (!isRule) {
@@ -166,7 +186,15 @@ enum RuleTable {
                     }
                     case HOSTS -> new SkippedHost(key, expiry, origin);
                     case EXEMPTIONS -> new Exemption(app, store, expiry, origin);
+                    case PAUSES -> new Pause(key.isEmpty() ? null : key, splitAppNames(exceptApps), expiry, origin);
                 });
+    }
+
+    private static List<String> splitAppNames(String apps) {
+        return Stream.of(apps.split(Pause.APP_SEPARATOR))
+                .filter(app -> !app.isEmpty())
+                .limit(Pause.MAX_EXCEPT_APPS)
+                .toList();
     }
 
     /** Inserts or replaces the row of a rule, with its times in whole seconds. */
@@ -187,6 +215,15 @@ enum RuleTable {
                     rule.key(),
                     createdAtSeconds(rule),
                     throttle.ratio());
+        } else if (rule instanceof Pause pause) {
+            String insert = "insert into {table} ({name}, {at}, expires_at, except_apps) values (?, from_unixtime(?), "
+                    + until + ", ?)";
+            JdbcStatements.executeUpdate(
+                    transaction,
+                    fillInSqlTemplate(insert + update + ", except_apps = values(except_apps)"),
+                    rule.key(),
+                    createdAtSeconds(rule),
+                    String.join(Pause.APP_SEPARATOR, pause.exceptApps()));
         } else {
             String insert =
                     "insert into {table} ({name}, {at}, expires_at) values (?, from_unixtime(?), " + until + ")";
@@ -281,6 +318,7 @@ enum RuleTable {
                 // Adding 0.0 turns a ratio of -0.0 into 0.0.
                 new Throttle(t.app(), t.store(), t.alert(), t.ratio() + 0.0, expiry, origin);
             case Exemption e -> new Exemption(e.app(), e.store(), expiry, origin);
+            case Pause p -> new Pause(p.store(), p.exceptApps(), expiry, origin);
             case SkippedHost h -> new SkippedHost(h.host(), expiry, origin);
         };
     }

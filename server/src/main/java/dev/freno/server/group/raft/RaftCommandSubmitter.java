@@ -81,10 +81,10 @@ final class RaftCommandSubmitter {
         if (leadership.hasResignedPermanently()) {
             return CompletableFuture.completedFuture(new CommandResult.NoLeader());
         }
-        // A member running an older freno would stop when it reads an exemption from the log.
-        boolean isReadableByAll =
-                RuleCommandCodec.requiredFormatVersion(command) == RuleCommandCodec.WITHOUT_EXEMPTIONS;
-        String why = isReadableByAll ? null : members.findWhyExemptionsAreUnsupported();
+        if (command instanceof RuleCommand.UnpauseApps unpause) {
+            return submitUnpause(unpause);
+        }
+        String why = members.findWhyCommandIsUnsupported(command);
         if (why != null) {
             return CompletableFuture.completedFuture(new CommandResult.Refused(why));
         }
@@ -94,6 +94,19 @@ final class RaftCommandSubmitter {
                         ? propose(new RuleCommand.DropExpired(moments.now().epochMillis()))
                                 .thenCompose(dropped -> propose(command))
                         : CompletableFuture.completedStage(result));
+    }
+
+    /**
+     * A member with an older freno never prevents the end of a pause, because the pause itself already stops that
+     * member. If there is no pause, the log gets an entry without effect that every version can read, which confirms
+     * that this node still leads.
+     */
+    private CompletionStage<CommandResult> submitUnpause(RuleCommand.UnpauseApps command) {
+        if (!node.isLeaderReady()) {
+            return CompletableFuture.completedFuture(new CommandResult.NoLeader());
+        }
+        return propose(
+                machine.storedRules().findPauseChangedBy(command) == null ? new RuleCommand.DropExpired(0) : command);
     }
 
     private boolean isRefusedDueToExpiredRules(RuleCommand command, CommandResult result) {

@@ -29,6 +29,10 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             ReplicationSituation.SPLIT_BRAIN,
             ReplicationSituation.CANNOT_TELL);
 
+    private static final RefusalCauseAndRemedy PAUSED = new RefusalCauseAndRemedy(
+            "An operator has paused all apps.",
+            "`freno throttled` shows the pause, who set it, and why. `freno unpause` with the same store ends the pause.");
+
     /**
      * Returns the advice for a refused check, or null if the check was allowed.
      *
@@ -37,6 +41,9 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
     public static @Nullable RefusalCauseAndRemedy of(CheckVerdict verdict, @Nullable StoreReport store) {
         if (verdict.isAllowed()) {
             return null;
+        }
+        if (verdict instanceof CheckVerdict.Paused) {
+            return PAUSED;
         }
         if (!(verdict instanceof CheckVerdict.MetricsVerdict measured)) {
             return of(verdict.reason());
@@ -144,7 +151,8 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                         "Run `freno status` on a node of that group.");
             case APP_DENIED ->
                 new RefusalCauseAndRemedy(
-                        "An operator or an alert has throttled this app.",
+                        "An operator or an alert has throttled this app. With the message \"Paused by an operator\", all"
+                                + " apps are paused until `freno unpause`.",
                         "`freno throttled` shows the throttle, who set it, and why. `freno unthrottle` with the"
                                 + " same app and store ends the throttle. If an alert set the throttle, silence the alert"
                                 + " first.");

@@ -6,9 +6,11 @@ import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Exemption;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.events.EventText;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.CheckResponse;
 import dev.freno.server.responses.SuggestedStore;
 import dev.freno.server.stores.turn.TurnAnswer;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -153,7 +155,7 @@ public final class VerdictFormatter {
                     case CheckVerdict.AppDenied denied -> denied.threshold();
                     case CheckVerdict.LowPriorityDenied denied -> denied.threshold();
                     case CheckVerdict.UnknownStore unknown -> unknown.threshold();
-                    case CheckVerdict.MissingAppName _, CheckVerdict.NoLeader _ -> 0;
+                    case CheckVerdict.Paused _, CheckVerdict.MissingAppName _, CheckVerdict.NoLeader _ -> 0;
                 };
         boolean namesStore = !(verdict instanceof CheckVerdict.MissingAppName
                 || verdict instanceof CheckVerdict.NoLeader
@@ -212,6 +214,10 @@ public final class VerdictFormatter {
             case CheckVerdict.AppDenied denied ->
                 json.put("Rule", denied.rule().displayName())
                         .putIfNotNull("RuleReason", denied.rule().origin().reason());
+            case CheckVerdict.Paused(Pause rule) ->
+                json.put("Paused", true)
+                        .put("Rule", rule.displayName())
+                        .putIfNotNull("RuleReason", rule.origin().reason());
             case CheckVerdict.UnknownStore unknown -> json.putIfNotNull(SuggestedStore.FIELD, unknown.suggestedStore());
             default -> {}
         }
@@ -230,6 +236,9 @@ public final class VerdictFormatter {
      * the checked store requires, the text is that of the other store.
      */
     public static String message(CheckVerdict verdict) {
+        if (verdict instanceof CheckVerdict.Paused) {
+            return CheckResponse.PAUSED_MESSAGE;
+        }
         if (!(verdict instanceof CheckVerdict.MetricsVerdict measured)) {
             return messageFor(verdict.reason());
         }

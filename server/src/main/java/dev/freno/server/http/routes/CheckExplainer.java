@@ -10,6 +10,7 @@ import dev.freno.core.reading.NewHostExclusionReason;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.rules.AppName;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
@@ -70,6 +71,9 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                     "The check has low priority. Within the last second, other checks were "
                             + (explained.evidence().lowPriorityMarked() ? "refused, so it is, too." : "not refused.")));
         }
+        if (explained.verdict() instanceof CheckVerdict.Paused) {
+            steps.add(new DecisionStep("pause", "A pause holds the app, whatever other rules it has."));
+        }
         steps.add(new DecisionStep("rules", describeRules()));
         if (report == null) {
             steps.add(new DecisionStep(
@@ -102,6 +106,8 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                         + "; " + EventText.describe(exempt.rule()) + ".";
             case CheckVerdict.AppDenied denied ->
                 app + " must wait on " + store + ": " + EventText.describe(denied.rule()) + ".";
+            case CheckVerdict.Paused(Pause rule) ->
+                app + " must wait on " + store + ": " + EventText.describe(rule) + ".";
             case CheckVerdict.LowPriorityDenied denied ->
                 app + " must wait on " + store
                         + ": it asks with low priority, and other checks were refused within the last second.";
@@ -132,6 +138,9 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
 
     private String describeCause(CheckVerdict.MetricsVerdict measured) {
         CheckVerdict.RequiredStoreVerdict blocker = measured.blockingRequiredStore();
+        if (blocker != null && blocker.verdict() instanceof CheckVerdict.Paused(Pause rule)) {
+            return "it requires " + blocker.store().name() + ", and " + EventText.describe(rule);
+        }
         if (blocker != null) {
             return "it requires " + blocker.store().name() + ", where a check is answered '"
                     + VerdictFormatter.messageFor(blocker.verdict().reason()) + "'";

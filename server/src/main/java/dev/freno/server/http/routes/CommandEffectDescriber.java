@@ -4,6 +4,7 @@ import dev.freno.core.reading.HostReading;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.AppRule;
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,10 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
 
     /** Describes what the command did, and which rules still refuse the app's checks. */
     String describeEffect() {
+        return describeChange() + describeRemainingPauses();
+    }
+
+    private String describeChange() {
         String summary = EventText.describe(command) + ".";
         return switch (command) {
             case RuleCommand.UnthrottleApp it
@@ -66,8 +72,42 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
             case RuleCommand.ThrottleApp it
             when it.alert() == null && it.ratio() != null ->
                 summary + describeStricterThrottle(it, it.ratio()) + describeMilderThrottles(it, it.ratio());
+            case RuleCommand.UnpauseApps it
+            when before.findPauseChangedBy(it) == null ->
+                "There was no pause " + (it.store() == null ? "of all stores" : "of " + it.store() + " alone") + ".";
+            case RuleCommand.PauseCommand _ -> Character.toUpperCase(summary.charAt(0)) + summary.substring(1);
             default -> summary;
         };
+    }
+
+    /** Names the pauses that still hold the apps which the operator expects to write after the command. */
+    private String describeRemainingPauses() {
+        return switch (command) {
+            case RuleCommand.UnpauseApps _ -> EventText.describeRemainingPauses(after.pauses(), "apps");
+            case RuleCommand.PauseApps(Pause pause) ->
+                pause.exceptApps().stream()
+                        .map(app -> describeRulesHoldingExceptedApp(app, pause.store()))
+                        .collect(Collectors.joining());
+            case RuleCommand.AppCommand it when it.alert() == null -> describePausesHolding(it.app(), it.store());
+            default -> "";
+        };
+    }
+
+    private String describeRulesHoldingExceptedApp(String app, @Nullable String store) {
+        Throttle throttle = findThrottle(app, store);
+        return describePausesHolding(app, store)
+                + (throttle == null || throttle.ratio() == 0
+                        ? ""
+                        : " The rule for " + displayName(throttle) + " still throttles " + app + ".");
+    }
+
+    private String describePausesHolding(String app, @Nullable String store) {
+        return EventText.describeRemainingPauses(
+                after.pauses().stream()
+                        .filter(pause -> store == null || pause.store() == null || store.equals(pause.store()))
+                        .filter(pause -> pause.holdsApp(AppName.normalize(app)))
+                        .toList(),
+                app);
     }
 
     /** Returns a warning about a likely mistake in the command, such as a misspelled name, or null if there is none. */
@@ -101,7 +141,14 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
                                         .map(SkippedHost::host)
                                         .toList(),
                                 ", which is skipped");
-            case RuleCommand.DropExpired _ -> null;
+            case RuleCommand.PauseApps it when !isKnownStore(it.store()) -> unknownStoreWarning(it.store());
+            case RuleCommand.PauseApps(Pause pause) ->
+                pause.exceptApps().stream()
+                        .map(this::unknownAppWarning)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null);
+            case RuleCommand.UnpauseApps _, RuleCommand.DropExpired _ -> null;
         };
     }
 

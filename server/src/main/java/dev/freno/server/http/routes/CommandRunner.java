@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * commits a command in its group of freno nodes; any other node forwards it to the leader. Thread-safe.
  */
 public final class CommandRunner {
+    private static final String INSTEAD_OF_PAUSE =
+            ". Until then, `freno throttle all` holds the apps that have no throttle of their own";
+
     private final NodeComponents node;
     private final LeaderForwarder forwarder;
     private final RuleRateLimit rateLimit;
@@ -152,7 +155,7 @@ public final class CommandRunner {
                 new CommandResult.Failed("the leader runs an older freno: upgrade it first");
             case ForwardingResult.LeaderAnswered _ ->
                 new CommandResult.Refused("the leader runs an older freno, which does not know "
-                        + (command instanceof RuleCommand.SkipHost ? "forget-host" : "exemptions")
+                        + nameNewerFeature(command)
                         + ": upgrade it first");
             case ForwardingResult.TooManyRequests _ -> new CommandResult.Busy("too many commands wait for the leader");
             case ForwardingResult.OutcomeUnknown(String why) -> new CommandResult.OutcomeUnknown(why);
@@ -160,11 +163,19 @@ public final class CommandRunner {
         };
     }
 
+    private static String nameNewerFeature(RuleCommand command) {
+        if (command instanceof RuleCommand.PauseCommand) {
+            return "pauses";
+        }
+        return command instanceof RuleCommand.SkipHost ? "forget-host" : "exemptions";
+    }
+
     /** Returns whether the leader responded with 404 because its older version lacks the route for this command. */
     private static boolean isUnsupportedByLeader(RuleCommand command, HttpAnswer leaderAnswer) {
         return leaderAnswer.status() == HttpResponseStatus.NOT_FOUND.code()
                 && (command instanceof RuleCommand.ExemptApp
                         || command instanceof RuleCommand.UnexemptApp
+                        || command instanceof RuleCommand.PauseCommand
                         || (command instanceof RuleCommand.SkipHost skip && skip.forgottenHost() != null)
                         || isTriggeredByAlert(command));
     }
@@ -202,7 +213,9 @@ public final class CommandRunner {
         return switch (result) {
             case CommandResult.Committed committed -> successResponse(command, request.method(), before);
             case CommandResult.Refused refused ->
-                HttpAnswer.withMessage(HttpResponseStatus.BAD_REQUEST.code(), refused.reason());
+                HttpAnswer.withMessage(
+                        HttpResponseStatus.BAD_REQUEST.code(),
+                        refused.reason() + (command instanceof RuleCommand.PauseApps ? INSTEAD_OF_PAUSE : ""));
             case CommandResult.Busy busy ->
                 serviceUnavailableResponse("Too busy, nothing has changed: " + busy.reason());
             case CommandResult.Failed failed ->

@@ -2,6 +2,7 @@ package dev.freno.server.http.routes;
 
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.server.http.routes.RouteTable.RouteRequest;
@@ -19,10 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes that throttle or exempt an app and skip a host, and that undo these rules. Each request becomes a
+ * The routes that throttle, exempt or pause apps and skip a host, and that undo these rules. Each request becomes a
  * {@link RuleCommand}, which the {@link CommandRunner} submits to the group.
  */
 final class ControlRoutes {
@@ -36,6 +38,7 @@ final class ControlRoutes {
     private static final String REASON = "reason";
 
     private static final String STORE = "store";
+    private static final String EXCEPT = "except";
 
     /**
      * The query parameter that limits a rule to one store in the original freno. {@code store} is rewritten to this
@@ -111,6 +114,28 @@ final class ControlRoutes {
                         RequestParameters.parseAppName(request.pathParameter("app")),
                         parseStoreName(request),
                         runner.readAuthorAndReason(request)));
+    }
+
+    /** Handles {@code POST /pause}. Without a TTL, a pause lasts as long as a throttle. */
+    HttpAnswer pauseApps(RouteRequest call) throws RequestRejectedException {
+        return runCommand(call, Set.of(EXCEPT, REASON, STORE, TTL), request -> {
+            String ttl = request.queryParameter(TTL);
+            long minutes = ttl == null
+                    ? node.config().defaultThrottleTtl().toMinutes()
+                    : RequestParameters.parseTtlMinutes(ttl);
+            return new RuleCommand.PauseApps(new Pause(
+                    parseStoreName(request),
+                    RequestParameters.parseExceptedApps(request.queryParameterOfAnyLength(EXCEPT)),
+                    expiryAfter(minutes),
+                    runner.readAuthorAndReason(request)));
+        });
+    }
+
+    HttpAnswer unpauseApps(RouteRequest call) throws RequestRejectedException {
+        return runCommand(
+                call,
+                Set.of(REASON, STORE),
+                request -> new RuleCommand.UnpauseApps(parseStoreName(request), runner.readAuthorAndReason(request)));
     }
 
     /**
@@ -189,6 +214,11 @@ final class ControlRoutes {
             if (!allowedKeys.contains(key)) {
                 throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(key)
                         + " is no key here; possible keys: " + String.join(", ", allowedKeys));
+            }
+            if (key.equals(EXCEPT)
+                    && value instanceof List<?> apps
+                    && apps.stream().allMatch(String.class::isInstance)) {
+                value = apps.stream().map(String::valueOf).collect(Collectors.joining(Pause.APP_SEPARATOR));
             }
             if (value instanceof Map || value instanceof List) {
                 throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(key)

@@ -201,6 +201,8 @@ public final class RouteTable {
         routeCommand("/exempt-app/:app/ttl/:ttlMinutes", control::exemptApp, null);
         routeCommand("/unexempt-app/:app", control::unexemptApp, null);
         addLargeResponseRoute("/exempted-apps", OBSERVE, call -> rules.listAppRules(Rules::exemptions));
+        // Never by GET, or the preview of a link in a chat could pause all jobs.
+        routeCommand("/pause", false, control::pauseApps, control::unpauseApps);
         addBlockingRoute("/group", OBSERVE, nodeRoutes::listMembers);
     }
 
@@ -240,8 +242,12 @@ public final class RouteTable {
      * @param undo the handler for DELETE; null if the route has none
      */
     private void routeCommand(String pattern, SyncHandler reply, @Nullable SyncHandler undo) {
+        routeCommand(pattern, mutatingGet, reply, undo);
+    }
+
+    private void routeCommand(String pattern, boolean acceptsGet, SyncHandler reply, @Nullable SyncHandler undo) {
         Map<HttpMethod, AsyncHandler> handlers = new LinkedHashMap<>();
-        if (mutatingGet) {
+        if (acceptsGet) {
             handlers.put(HttpMethod.GET, wrapToRunOnCommandThread(reply));
             handlers.put(HttpMethod.HEAD, wrapToRunOnCommandThread(reply));
         }

@@ -1,7 +1,6 @@
 package dev.freno.server.http.routes;
 
 import dev.freno.core.rules.AppRule;
-import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
@@ -11,6 +10,7 @@ import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.AppRuleSummary;
+import dev.freno.server.responses.PauseEntry;
 import dev.freno.server.responses.RulesResponse;
 import dev.freno.server.responses.RulesResponse.RuleEntry;
 import java.time.Instant;
@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The routes that list the active throttles, exemptions and skipped hosts. */
+/** The routes that list the active throttles, exemptions, pauses and skipped hosts. */
 final class RuleListRoutes {
     private final NodeComponents node;
 
@@ -34,7 +34,7 @@ final class RuleListRoutes {
             json.putRecord(
                     rule.displayName(),
                     new AppRuleSummary(
-                            formatExpiry(rule.expiry()),
+                            RulesResponse.formatExpiry(rule.expiry()),
                             throttleRatioOf(rule),
                             rule.origin().reason()));
         }
@@ -43,7 +43,7 @@ final class RuleListRoutes {
 
     HttpAnswer listSkippedHosts() {
         JsonWriter json = JsonWriter.startObject();
-        activeRules().skippedHosts().forEach(host -> json.put(host.host(), formatExpiry(host.expiry())));
+        activeRules().skippedHosts().forEach(host -> json.put(host.host(), RulesResponse.formatExpiry(host.expiry())));
         return HttpAnswer.json(json);
     }
 
@@ -53,23 +53,21 @@ final class RuleListRoutes {
         return HttpAnswer.json(new RulesResponse(
                 rules.throttles().stream().map(RuleListRoutes::toRuleEntry).toList(),
                 rules.skippedHosts().stream().map(RuleListRoutes::toRuleEntry).toList(),
-                rules.exemptions().stream().map(RuleListRoutes::toRuleEntry).toList()));
+                rules.exemptions().stream().map(RuleListRoutes::toRuleEntry).toList(),
+                rules.pauses().stream().map(PauseEntry::of).toList()));
     }
 
     private static RuleEntry toRuleEntry(Rule rule) {
         RuleOrigin origin = rule.origin();
         return new RuleEntry(
                 rule instanceof SkippedHost,
-                switch (rule) {
-                    case AppRule appRule -> appRule.app();
-                    case SkippedHost host -> host.host();
-                },
+                rule instanceof AppRule appRule ? appRule.app() : rule.key(),
                 rule instanceof AppRule appRule ? appRule.store() : null,
                 rule instanceof Throttle throttle && throttle.alert() != null
                         ? throttle.alert().group()
                         : null,
                 throttleRatioOf(rule),
-                formatExpiry(rule.expiry()),
+                RulesResponse.formatExpiry(rule.expiry()),
                 Instant.ofEpochMilli(origin.atMillis()).toString(),
                 origin.who(),
                 origin.from(),
@@ -82,11 +80,5 @@ final class RuleListRoutes {
 
     private Rules activeRules() {
         return node.group().rules().withoutExpiredRules(node.moments().now().epochMillis());
-    }
-
-    private static String formatExpiry(Expiry expiry) {
-        return expiry.isPermanent()
-                ? RulesResponse.NEVER_EXPIRES
-                : Instant.ofEpochMilli(expiry.epochMillis()).toString();
     }
 }

@@ -2,6 +2,7 @@ package dev.freno.server.http.wire;
 
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Exemption;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
@@ -9,6 +10,9 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -202,6 +206,31 @@ public final class RequestParameters {
                     + " is an internal app of freno: it cannot be " + description);
         }
         return parseAppName(name);
+    }
+
+    /** Parses the apps that a pause does not hold, with commas between them. An absent or empty text names none. */
+    public static List<String> parseExceptedApps(@Nullable String text) throws RequestRejectedException {
+        if (text == null || text.isEmpty()) {
+            return List.of();
+        }
+        Map<String, String> byNormalizedName = new LinkedHashMap<>();
+        for (String name : text.split(Pause.APP_SEPARATOR, -1)) {
+            String app = parseAppName(name);
+            if (app.contains("/") || app.codePointCount(0, app.length()) > RequestTarget.MAX_NAME_LENGTH) {
+                throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(app)
+                        + " is not an app: a name has no slash, and up to " + RequestTarget.MAX_NAME_LENGTH
+                        + " characters");
+            }
+            byNormalizedName.putIfAbsent(AppName.normalize(app), app);
+        }
+        if (byNormalizedName.containsKey(AppName.ALL)) {
+            throw RequestRejectedException.badRequest("a pause that excepts 'all' would hold no app");
+        }
+        if (byNormalizedName.size() > Pause.MAX_EXCEPT_APPS) {
+            throw RequestRejectedException.badRequest("a pause excepts at most " + Pause.MAX_EXCEPT_APPS
+                    + " apps; a name such as billing also covers billing:invoices");
+        }
+        return List.copyOf(byNormalizedName.values());
     }
 
     /**

@@ -107,7 +107,15 @@ public final class Checker {
             return true;
         }
         Throttle rule = request.findThrottle(group.rules(), now.epochMillis());
-        return rule != null && rule.ratio() >= 1;
+        return (rule != null && rule.ratio() >= 1) || request.findPause(group.rules(), now.epochMillis()) != null;
+    }
+
+    /** Returns whether a pause holds an app's writes to a store, or to a store that this store requires. */
+    public boolean isPaused(String app, StoreKey store, Moment now) {
+        CheckRequest check = CheckRequest.forWriteCheck(app, store.type(), store.name());
+        return storeAndRequiredStores(check).stream()
+                .anyMatch(
+                        each -> check.forStore(each.key().name()).findPause(group.rules(), now.epochMillis()) != null);
     }
 
     /**
@@ -437,7 +445,7 @@ public final class Checker {
          * checks.
          */
         public boolean hasPartialThrottleRatio() {
-            return rule != null && rule.ratio() > 0 && rule.ratio() < 1;
+            return rule != null && rule.ratio() > 0 && rule.ratio() < 1 && !(verdict instanceof CheckVerdict.Paused);
         }
     }
 }

@@ -4,8 +4,15 @@ import static dev.freno.server.features.memcached.TestStore.FRESHNESS_MILLIS;
 import static dev.freno.server.features.memcached.TestStore.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
+import dev.freno.core.rules.RuleOrigin;
+import dev.freno.server.http.FakeGroup;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.StoreRegistry;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -178,5 +185,28 @@ class MemcacheMetricValueTest {
         TestStore store =
                 TestStore.withStandbyLag("s").addHost().recordValue(0, 0, 0).recordValue(1, 4, 0);
         assertThat(of(store, 0)).isEqualTo(value(4, 0));
+    }
+
+    /** Readers of memcached name no app, so even an excepted app must ask over HTTP. */
+    @Test
+    void pauseOfARequiredStoreRefusesChecksAndWithdrawsTheValue() {
+        TestStore store =
+                TestStore.dependingOnStore("orders", "primary").addHost().recordValue(1, 0);
+        StoreRegistry stores =
+                TestStore.registryOf(store, TestStore.of("primary").addHost().recordValue(1, 0));
+        FakeGroup group = new FakeGroup();
+        Checker checker = new Checker(stores, group, () -> TestStore.timeAtMillis(0), () -> 0);
+
+        for (String paused : List.of("orders", "primary", "other")) {
+            group.setRules(List.of(new Pause(paused, List.of("urgent"), Expiry.NEVER, RuleOrigin.UNKNOWN)));
+
+            boolean isHeld = !paused.equals("other");
+            assertThat(MemcacheMetricValue.of(store.liveStore(), stores, checker, checker.now()))
+                    .as(paused)
+                    .isEqualTo(isHeld ? null : value(1, 0));
+            assertThat(checker.check(CheckRequest.forWriteCheck("job", "mysql", "orders"))
+                            .reason())
+                    .isEqualTo(isHeld ? CheckReason.APP_DENIED : CheckReason.OK);
+        }
     }
 }

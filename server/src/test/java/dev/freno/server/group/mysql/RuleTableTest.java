@@ -16,7 +16,7 @@ class RuleTableTest {
     private static final Expiry SOON = new Expiry(9_000);
 
     private static Optional<Rule> rule(RuleTable table, String key, Expiry expiry) {
-        return table.toRule(key, 0.5, expiry, ORIGIN);
+        return table.toRule(key, 0.5, "", expiry, ORIGIN);
     }
 
     private static Expiry whole(Expiry expiry) {

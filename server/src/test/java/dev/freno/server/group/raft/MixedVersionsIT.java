@@ -4,6 +4,8 @@ import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
+import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleCommand.ExemptApp;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Throttle;
@@ -62,7 +64,7 @@ final class MixedVersionsIT {
             InstanceKey address = InstanceKey.parse(nodes.raftAddressOf(older), 1);
             eventually(
                     "it says what it reads",
-                    () -> port.queryLocalState(address, RaftPeerClient.FORMAT).equals("3 4"));
+                    () -> port.queryLocalState(address, RaftPeerClient.FORMAT).equals("4 5"));
         }
         byte[] known = RuleCommandCodec.encode(RaftNodes.throttleCommand("by-the-newer-leader"));
         eventually("the newer node writes as a leader", PATIENCE, () -> writeByTheNewerNode(known), done -> done);
@@ -82,7 +84,7 @@ final class MixedVersionsIT {
      * majority.
      */
     @Test
-    void exemptionIsRefusedUntilAllMembersSupportItsFormat() throws Exception {
+    void exemptionAndPauseAreRefusedUntilAllMembersSupportTheirFormat() throws Exception {
         ExemptApp exempt = new ExemptApp(
                 "archiver", null, Expiry.afterMinutes(System.currentTimeMillis(), 30), RuleOrigin.ofTimestampOnly(0));
         eventually(
@@ -97,10 +99,22 @@ final class MixedVersionsIT {
         newer.setSupportedFormats("3 4");
         eventually("it is upgraded", PATIENCE, () -> submit(exempt), new CommandResult.Committed()::equals);
         eventually("all know it", PATIENCE, () -> newer.rules().exemptions().size() == 1);
+
+        var pause = new RuleCommand.PauseApps(new Pause(null, List.of(), Expiry.NEVER, exempt.origin()));
+        var unpause = new RuleCommand.UnpauseApps(null, exempt.origin());
+        eventually(
+                "a pause is still refused",
+                PATIENCE,
+                () -> submit(pause),
+                result -> result.toString().contains("which does not know pauses"));
+        eventually("there is no pause to end", PATIENCE, () -> submit(unpause), new CommandResult.Committed()::equals);
+        newer.setSupportedFormats("4 5");
+        eventually("the pause is accepted", PATIENCE, () -> submit(pause), new CommandResult.Committed()::equals);
+        eventually("all have the pause", PATIENCE, () -> newer.rules().pauses().size() == 1);
         assertThat(nodes.fatalErrors).isEmpty();
     }
 
-    private CommandResult submit(ExemptApp command) throws Exception {
+    private CommandResult submit(RuleCommand command) throws Exception {
         if (newer.isLeaderReady()) {
             newer.transferLeadership(nodes.raftAddressOf(nodes.open().getFirst()));
         }
@@ -129,7 +143,7 @@ final class MixedVersionsIT {
                 stopped -> stopped == 2);
         assertThat(nodes.fatalErrors)
                 .allSatisfy(why -> assertThat(why)
-                        .contains("a rule command of version 4; this freno knows versions up to 3: run the freno"
+                        .contains("a rule command of version 5; this freno knows versions up to 4: run the freno"
                                 + " that wrote it"));
         for (int node : older) {
             assertThat(nodes.runningNode(node).isLeader()).isFalse();

@@ -1,5 +1,7 @@
 package dev.freno.server.group.raft.disk;
 
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleOrigin;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -8,6 +10,8 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.ratis.util.function.CheckedConsumer;
 import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   optional  present byte (1), [string]
  *   origin    present byte (1 who, 2 from, 4 reason), [who string], [from string], at long, [reason string]
+ *   pause     optional store, number of excepted apps byte, a string for each, expiry long, origin
  * </pre>
  */
 final class RaftFieldCodec {
@@ -107,5 +112,29 @@ final class RaftFieldCodec {
                 (present & HAS_FROM) == 0 ? null : in.readUTF(),
                 in.readLong(),
                 (present & HAS_REASON) == 0 ? null : in.readUTF());
+    }
+
+    static void writePause(Pause pause, DataOutputStream out) throws IOException {
+        writePauseScope(pause, out);
+        out.writeLong(pause.expiry().epochMillis());
+        writeRuleOrigin(pause.origin(), out);
+    }
+
+    /** Writes the fields of a pause that come before the expiry and the origin, which all rules have. */
+    static void writePauseScope(Pause pause, DataOutputStream out) throws IOException {
+        writeOptionalString(pause.store(), out);
+        out.writeByte(pause.exceptApps().size());
+        for (String app : pause.exceptApps()) {
+            out.writeUTF(app);
+        }
+    }
+
+    static Pause readPause(DataInputStream in) throws IOException {
+        String store = readOptionalString(in);
+        List<String> exceptApps = new ArrayList<>();
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            exceptApps.add(in.readUTF());
+        }
+        return new Pause(store, exceptApps, new Expiry(in.readLong()), readRuleOrigin(in));
     }
 }

@@ -1,13 +1,16 @@
 package dev.freno.server.group.raft.disk;
 
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleCommand.DropExpired;
 import dev.freno.core.rules.RuleCommand.ExemptApp;
+import dev.freno.core.rules.RuleCommand.PauseApps;
 import dev.freno.core.rules.RuleCommand.RecoverHost;
 import dev.freno.core.rules.RuleCommand.SkipHost;
 import dev.freno.core.rules.RuleCommand.ThrottleApp;
 import dev.freno.core.rules.RuleCommand.UnexemptApp;
+import dev.freno.core.rules.RuleCommand.UnpauseApps;
 import dev.freno.core.rules.RuleCommand.UnthrottleApp;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.RuleScope;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * after a two-byte length:
  *
  * <pre>
- *   version  byte   3 for 8 and 9, 2 for all others
+ *   version  byte   4 for 10 and 11, 3 for 8 and 9, 2 for all others
  *   op       byte   1 throttle, 2 unthrottle, 3 skip, 4 recover, 5 drop expired
  *   1:  app string, present byte (1 store, 2 ratio, 4 expiry), [store string], [ratio double], [expiry long],
  *       default expiry long, origin
@@ -34,10 +37,13 @@ import org.jspecify.annotations.Nullable;
  *   6, 7: entries of a leader, see LeadershipLogEntry
  *   8:  app string, present byte (1 store), [store string], expiry long, origin: exempt
  *   9:  as 2: unexempt
+ *   10: pause
+ *   11: present byte (1 store), [store string], origin: unpause
  * </pre>
  *
- * <p>Times are epoch milliseconds, and {@link RaftFieldCodec} defines the origin. Trailing bytes are an error. Version 1
- * is still readable: instead of an origin, it has a timestamp in throttles and nothing in other commands.
+ * <p>Times are epoch milliseconds, and {@link RaftFieldCodec} defines the origin and the pause. Trailing bytes are an
+ * error. Version 1 is still readable: instead of an origin, it has a timestamp in throttles and nothing in other
+ * commands.
  *
  * <p>A command that older nodes cannot read needs a new version, so that such a node stops instead of skipping the
  * command and diverging. Stopped nodes could cost the group its majority, so a new version is written only when all
@@ -45,9 +51,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RuleCommandCodec {
     /** The highest version of the command format that this freno can read. */
-    public static final int VERSION = 3;
+    public static final int VERSION = 4;
 
-    /** The format version written for all commands except exemptions, so that older members can read them. */
+    /** The first format version that has pauses. */
+    public static final int WITH_PAUSES = 4;
+
+    private static final int WITH_EXEMPTIONS = 3;
+
+    /** The format version written for all commands except exemptions and pauses, so that older members can read them. */
     public static final int WITHOUT_EXEMPTIONS = 2;
 
     private static final int WITHOUT_ORIGINS = 1;
@@ -62,6 +73,8 @@ public final class RuleCommandCodec {
     private static final int DROP_EXPIRED = 5;
     private static final int EXEMPT = 8;
     private static final int UNEXEMPT = 9;
+    private static final int PAUSE = 10;
+    private static final int UNPAUSE = 11;
 
     private static final int HAS_STORE = 1;
     private static final int HAS_RATIO = 2;
@@ -71,7 +84,11 @@ public final class RuleCommandCodec {
 
     /** Returns the format version that a node must support to read the command. */
     public static int requiredFormatVersion(RuleCommand command) {
-        return command instanceof ExemptApp || command instanceof UnexemptApp ? VERSION : WITHOUT_EXEMPTIONS;
+        return switch (command) {
+            case PauseApps _, UnpauseApps _ -> WITH_PAUSES;
+            case ExemptApp _, UnexemptApp _ -> WITH_EXEMPTIONS;
+            case ThrottleApp _, UnthrottleApp _, SkipHost _, RecoverHost _, DropExpired _ -> WITHOUT_EXEMPTIONS;
+        };
     }
 
     /**
@@ -92,6 +109,15 @@ public final class RuleCommandCodec {
             case UnthrottleApp end -> writeAppCommand(UNTHROTTLE, end.app(), end.scope(), null, end.origin(), out);
             case ExemptApp app -> writeAppCommand(EXEMPT, app.app(), app.store(), app.expiry(), app.origin(), out);
             case UnexemptApp end -> writeAppCommand(UNEXEMPT, end.app(), end.store(), null, end.origin(), out);
+            case PauseApps(Pause pause) -> {
+                out.writeByte(PAUSE);
+                RaftFieldCodec.writePause(validateNames(pause), out);
+            }
+            case UnpauseApps end -> {
+                out.writeByte(UNPAUSE);
+                RaftFieldCodec.writeOptionalString(validateStoreName(end.store()), out);
+                RaftFieldCodec.writeRuleOrigin(end.origin(), out);
+            }
             case SkipHost skip -> {
                 out.writeByte(SKIP);
                 out.writeUTF(validateName("host", skip.host()));
@@ -178,6 +204,8 @@ public final class RuleCommandCodec {
                         readAuthorAndReason(version, in));
             case UNEXEMPT ->
                 new UnexemptApp(validateAppName(in.readUTF()), readStoreName(in), readAuthorAndReason(version, in));
+            case PAUSE -> new PauseApps(validateNames(RaftFieldCodec.readPause(in)));
+            case UNPAUSE -> new UnpauseApps(readStoreName(in), RaftFieldCodec.readRuleOrigin(in));
             case SKIP ->
                 new SkipHost(
                         validateName("host", in.readUTF()),
@@ -220,6 +248,12 @@ public final class RuleCommandCodec {
     public static Rules.ApplyResult decodeAndApply(Rules rules, byte[] command) throws RaftDecodingException {
         return rules.applyCommand(
                 decode(command), command[0] == WITHOUT_ORIGINS ? 0 : Rules.RESERVED_FOR_FULL_THROTTLES);
+    }
+
+    private static Pause validateNames(Pause pause) {
+        validateStoreName(pause.store());
+        pause.exceptApps().forEach(RuleCommandCodec::validateAppName);
+        return pause;
     }
 
     /** Validates an app name. It must not contain a slash, which separates app and store in a rule's name. */

@@ -3,6 +3,7 @@ package dev.freno.server.group.raft.disk;
 import dev.freno.core.rules.AppRule;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.RuleScope;
@@ -28,14 +29,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   magic    8 bytes   FRENORUL
- *   version  int       4 where there are exemptions, else 3
+ *   version  int       5 where there are pauses, else 4 where there are exemptions, else 3
  *   check    int       CRC32C of magic and version, so that a damaged version is not taken for another one
  *   term     long
  *   index    long
  *   throttles int, and for each: app string, present byte (1 store), [store string], ratio double, expiry long,
  *             origin
  *   skipped hosts int, and for each: host string, expiry long, origin
- *   exemptions int, and for each: app string, present byte (1 store), [store string], expiry long, origin; in version 4
+ *   exemptions int, and for each: app string, present byte (1 store), [store string], expiry long, origin; from version 4
+ *   pauses   int, and each pause as in RaftFieldCodec; from version 5
  *   announced present byte (1), [leader string, present byte (1 HTTP), [host string, port int]]
  *   digest   32 bytes  SHA-256 of everything before it
  * </pre>
@@ -49,9 +51,12 @@ import org.jspecify.annotations.Nullable;
 public record RulesSnapshot(
         long term, long index, Rules rules, LeadershipLogEntry.@Nullable LeaderAnnouncement announced) {
     /** The highest version of the snapshot format that this freno can read. */
-    public static final int VERSION = 4;
+    public static final int VERSION = 5;
 
-    /** The snapshot version written when there are no exemptions, so that older members can read it. */
+    /** The snapshot version written when there are exemptions but no pauses, so that older members can read it. */
+    private static final int WITHOUT_PAUSES = 4;
+
+    /** The snapshot version written when there are neither exemptions nor pauses, so that older members can read it. */
     private static final int WITHOUT_EXEMPTIONS = 3;
 
     private static final int WITHOUT_ORIGINS = 2;
@@ -64,10 +69,9 @@ public record RulesSnapshot(
     private static final int DIGEST_LENGTH = 32;
 
     public byte[] encode() {
-        byte[] magicAndVersion = ByteBuffer.allocate(CHECK_AT)
-                .put(MAGIC)
-                .putInt(rules.exemptions().isEmpty() ? WITHOUT_EXEMPTIONS : VERSION)
-                .array();
+        int version = lowestSufficientVersion();
+        byte[] magicAndVersion =
+                ByteBuffer.allocate(CHECK_AT).put(MAGIC).putInt(version).array();
         byte[] content = RaftFieldCodec.encode(out -> {
             out.write(magicAndVersion);
             out.writeInt(headerChecksum(magicAndVersion));
@@ -75,8 +79,11 @@ public record RulesSnapshot(
             out.writeLong(index);
             writeRules(rules.throttles(), out);
             writeRules(rules.hostRules(), out);
-            if (!rules.exemptions().isEmpty()) {
+            if (version > WITHOUT_EXEMPTIONS) {
                 writeRules(rules.exemptions(), out);
+            }
+            if (version > WITHOUT_PAUSES) {
+                writeRules(rules.pauses(), out);
             }
             out.writeByte(announced == null ? 0 : 1);
             if (announced != null) {
@@ -88,6 +95,13 @@ public record RulesSnapshot(
         return bytes;
     }
 
+    private int lowestSufficientVersion() {
+        if (!rules.pauses().isEmpty()) {
+            return VERSION;
+        }
+        return rules.exemptions().isEmpty() ? WITHOUT_EXEMPTIONS : WITHOUT_PAUSES;
+    }
+
     private static void writeRules(List<? extends Rule> rules, DataOutputStream out) throws IOException {
         out.writeInt(rules.size());
         for (Rule rule : rules) {
@@ -97,6 +111,7 @@ public record RulesSnapshot(
                     RaftFieldCodec.writeOptionalString(app.scope(), out);
                 }
                 case SkippedHost host -> out.writeUTF(host.host());
+                case Pause pause -> RaftFieldCodec.writePauseScope(pause, out);
             }
             if (rule instanceof Throttle throttle) {
                 out.writeDouble(throttle.ratio());
@@ -160,6 +175,9 @@ public record RulesSnapshot(
                     RaftFieldCodec.readOptionalString(in),
                     new Expiry(in.readLong()),
                     RaftFieldCodec.readRuleOrigin(in)));
+        }
+        for (int left = version > WITHOUT_PAUSES ? in.readInt() : 0; left > 0; left--) {
+            rules.add(RaftFieldCodec.readPause(in));
         }
         return Rules.of(rules);
     }

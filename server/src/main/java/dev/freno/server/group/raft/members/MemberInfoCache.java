@@ -1,5 +1,6 @@
 package dev.freno.server.group.raft.members;
 
+import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.MemberStatus;
@@ -93,14 +94,13 @@ public final class MemberInfoCache {
             if (httpAddress != null) {
                 http.put(member, httpAddress);
             }
-            String versions = peerClient.queryLocalState(member, RaftPeerClient.FORMAT);
-            boolean isUnderstood = versions.matches("[0-9]{1,9} .*");
+            int logFormat = peerClient.queryLogFormat(member);
             long askedMillis = moments.now().epochMillis();
             String answer = peerClient.queryLocalState(member, RaftPeerClient.ABOUT);
             about.put(
                     member,
                     PeerInfo.parseReply(answer, askedMillis, moments.now().epochMillis()));
-            formats.put(member, isUnderstood ? Integer.parseInt(versions.substring(0, versions.indexOf(' '))) : 0);
+            formats.put(member, logFormat);
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             LOG.debug("{} does not say what it reads", member, e);
         } finally {
@@ -109,20 +109,26 @@ public final class MemberInfoCache {
     }
 
     /**
-     * Returns the reason why a command that exempts an app must not be written to the raft log now, or null if it may.
+     * Returns the reason why an exemption or a pause must not be written to the raft log now, or null if it may.
      * A member that runs an older freno would stop when it reads such an entry. A member that is down counts with the
      * log format that it last reported; if it never reported one, it is ignored.
      */
-    public @Nullable String findWhyExemptionsAreUnsupported() {
+    public @Nullable String findWhyCommandIsUnsupported(RuleCommand command) {
+        int requiredVersion = RuleCommandCodec.requiredFormatVersion(command);
+        if (requiredVersion == RuleCommandCodec.WITHOUT_EXEMPTIONS) {
+            return null;
+        }
+        String feature = command instanceof RuleCommand.PauseCommand ? "pauses" : "exemptions";
         Map<String, QuorumTracker.FollowerProgress> followers = quorum.replicationProgress();
         for (InstanceKey member : members()) {
             Integer formatVersion = formats.get(member);
             QuorumTracker.FollowerProgress follower = followers.get(member.toString());
-            if (formatVersion != null && formatVersion < RuleCommandCodec.VERSION) {
-                return member + " runs an older freno, which does not know exemptions and would stop: upgrade it first";
+            if (formatVersion != null && formatVersion < requiredVersion) {
+                return member + " runs an older freno, which does not know " + feature
+                        + " and would stop: upgrade it first";
             }
             if (formatVersion == null && follower != null && follower.isReachable()) {
-                return member + " has not reported yet whether it supports exemptions: try again in a second";
+                return member + " has not reported yet whether it supports " + feature + ": try again in a second";
             }
         }
         return null;

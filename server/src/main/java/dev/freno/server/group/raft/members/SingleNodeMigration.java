@@ -1,6 +1,7 @@
 package dev.freno.server.group.raft.members;
 
 import dev.freno.core.rules.Exemption;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
@@ -149,12 +150,14 @@ record SingleNodeMigration(
     /**
      * Copies the rules of the former single-node group to the new group. An active rule of the new group for the same
      * app and store, or the same host, takes precedence. Exemptions are not copied, because they would stop members
-     * that run an older freno. Expired rules are copied, because this node's clock may be wrong.
+     * that run an older freno, and active pauses only if there is no such member. Other expired rules are copied,
+     * because this node's clock may be wrong.
      */
     void copyRulesToGroup(InstanceKey leader) throws IOException {
         List<Rule> localRules =
                 RaftDataReader.replayRules(directory.singleNodeDataDirectory()).rules().allRules().stream()
                         .filter(rule -> !(rule instanceof Exemption))
+                        .filter(rule -> !(rule instanceof Pause) || (isRuleActive(rule) && canPeersReadPauses()))
                         .toList();
         if (!localRules.isEmpty()) {
             Rules groupRules = RulesSnapshot.decode(peerClient
@@ -188,8 +191,24 @@ record SingleNodeMigration(
         directory.deleteSingleNodeData();
     }
 
+    private boolean canPeersReadPauses() {
+        for (InstanceKey peer : configured.otherNodes()) {
+            try {
+                if (peerClient.queryLogFormat(peer) < RuleCommandCodec.WITH_PAUSES) {
+                    LOG.warn("a pause of {} is dropped, because {} runs an older freno", configured.ownName(), peer);
+                    return false;
+                }
+            } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
+                LOG.debug("{} does not report its log format", peer, e);
+            }
+        }
+        return true;
+    }
+
     private static List<String> ruleKeys(List<Rule> rules) {
-        return rules.stream().map(Rule::key).toList();
+        return rules.stream()
+                .map(rule -> rule instanceof Pause pause ? "the pause of " + pause.displayName() : rule.key())
+                .toList();
     }
 
     private Rules activeRules(Rules rules) {
@@ -206,6 +225,7 @@ record SingleNodeMigration(
                 new RuleCommand.ThrottleApp(
                         t.app(), t.store(), t.alert(), t.ratio(), t.expiry(), t.expiry(), t.origin());
             case SkippedHost host -> new RuleCommand.SkipHost(host.host(), host.expiry(), host.origin());
+            case Pause pause -> new RuleCommand.PauseApps(pause);
             case Exemption exemption -> throw new IllegalArgumentException(exemption + " stays behind");
         };
     }

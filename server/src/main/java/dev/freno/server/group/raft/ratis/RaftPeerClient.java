@@ -388,4 +388,10 @@ public final class RaftPeerClient {
             THREADS.newThread(() -> IOUtils.cleanup(LOG, client)).start();
         }
     }
+
+    /** Returns the highest log format version that a node can read; 0 if the node is too old to support the query. */
+    public int queryLogFormat(InstanceKey node) throws IOException {
+        String versions = queryLocalState(node, FORMAT);
+        return versions.matches("[0-9]{1,9} .*") ? Integer.parseInt(versions.substring(0, versions.indexOf(' '))) : 0;
+    }
 }

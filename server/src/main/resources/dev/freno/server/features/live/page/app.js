@@ -1,6 +1,7 @@
 import apps from './apps.js'
 import { onScheme } from './chart.js'
 import { clock, state, subscribe } from './data.js'
+import { pauseLine, unpause } from './dialog.js'
 import { h, icon, say } from './dom.js'
 import { asking, login, noStores } from './empty.js'
 import events from './events.js'
@@ -51,7 +52,7 @@ const mayChange = () => ['operate', 'administer'].includes(state.you.may)
 function draw() {
   const held = state.stores.filter(words.refuses).length
   const stopped = state.connected && !state.leader
-  document.title = [stopped ? 'Nobody leads' : held && `${held} held`, view.title, 'freno'].filter(Boolean).join(', ')
+  document.title = [stopped ? 'Nobody leads' : held && `${held} held`, state.pauses.length && 'Paused', view.title, 'freno'].filter(Boolean).join(', ')
   favicon.setAttribute('href', `page/icon-${held || stopped ? 'held' : 'ok'}.svg`)
   logo.classList.toggle('held', held > 0 || stopped)
   // Buttons that change something have the class `change`. They are there only while a change is possible.
@@ -89,6 +90,7 @@ function notice() {
       h('b', null, state.noLeaderSince ? `Nobody has led since ${words.instant(state.noLeaderSince, true)}. ` : `${state.node} does not reach the leader. `),
       silent.length > 0 && `${silent.join(' and ')} ${silent.length === 1 ? 'does' : 'do'} not answer. `,
       'Until somebody leads, no app may write, and nothing can be changed. The lag below is what this node reads itself.'),
+    ...state.pauses.map(rule => pauseLine(state, rule)),
     ...state.warnings.map(warning => h('p', null, `${warning}.`)),
     configuration?.since && h('p.minor', null, words.notInForce(state.node, configuration)),
   ]
@@ -118,6 +120,7 @@ addEventListener('keydown', event => {
   else return
   event.preventDefault()
 })
+banner.addEventListener('click', ({ target }) => unpause(state, target))
 search.addEventListener('input', () => {
   if (/^#\/(store|group)/.test(location.hash)) go('#/')
   else update()

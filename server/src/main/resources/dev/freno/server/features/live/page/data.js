@@ -6,7 +6,7 @@ const second = 1000, silence = 10 * second, hiddenPause = 60 * second, untilLogi
 
 export const state = {
   now: Date.now(), node: '', leader: null, leadsSince: null, noLeaderSince: null, open: null, forced: false, warnings: [], configuration: null, you: { name: null, may: null },
-  nodes: [], stores: [], apps: [], rules: [], hidden: [], skipped: [], exempt: [], events: [],
+  nodes: [], stores: [], apps: [], rules: [], hidden: [], skipped: [], exempt: [], pauses: [], events: [],
   connected: false, // whether the picture is of now
   known: false, // whether there is a picture at all
   refusal: null, // why the node shows nothing, in its own words
@@ -34,10 +34,10 @@ function merge(old, changed, gone = []) {
 
 /** The first message of a stream says who looks, and has all. The others have what has changed. */
 function take({ stores = [], apps = [], events = [], gone = {}, ...rest }) {
-  // A leader of an older version knows no exemptions.
-  const before = rest.you ? { stores: [], apps: [], events: [], exempt: [] } : state
+  // A leader of an older version knows no exemptions or pauses.
+  const before = rest.you ? { stores: [], apps: [], events: [], exempt: [], pauses: [] } : state
   ahead = rest.now - Date.now()
-  Object.assign(state, { exempt: before.exempt }, rest, {
+  Object.assign(state, { exempt: before.exempt, pauses: before.pauses }, rest, {
     connected: true, known: true, refusal: null,
     stores: merge(before.stores, stores, gone.stores), apps: merge(before.apps, apps, gone.apps),
     events: [...events.map(event), ...before.events].sort((a, b) => b.at - a.at).slice(0, mostEvents),

@@ -51,6 +51,9 @@ const choice = (name, label, options, chosen) => h('fieldset', null, h('legend',
 const select = (name, label, options, chosen) => h('label', null, label, h('select', { name }, options.map(([value, text = value]) =>
   h('option', { value, selected: value === chosen }, text))))
 const reason = () => h('label', null, 'Why? Others will read it.', h('input', { name: 'reason', required: true, maxlength: 200, autocomplete: 'off' }))
+/** A rule has no type of stores: it is for all of one name. */
+const storeField = (state, store) => select('store', 'Store',
+  [['', 'All stores'], ...[...new Set(state.stores.map(one => words.short(one.name)))].map(one => [one])], store && words.short(store))
 /** Also an app that does not ask just now can be throttled. */
 const appField = (state, app) => h('label', null, 'App',
   h('input', { name: 'app', value: app, required: true, maxlength: 128, list: 'apps', autocomplete: 'off', spellcheck: 'false' }),
@@ -69,9 +72,7 @@ export function throttle(state, { app, store } = {}) {
   ask({
     title: 'Throttle an app', verb: 'Throttle',
     fields: [
-      h('div.pair', null, appField(state, app),
-        // A rule has no type of stores: it is for all of one name.
-        select('store', 'Store', [['', 'All stores'], ...[...new Set(state.stores.map(one => words.short(one.name)))].map(one => [one])], store && words.short(store))),
+      h('div.pair', null, appField(state, app), storeField(state, store)),
       choice('ratio', 'Refuse', [[.25, 'a quarter'], [.5, 'half'], [.75, 'three quarters'], [1, 'all']], 1),
       choice('minutes', 'For', [...times, [0, 'until released']], 30), reason()],
     effect: values => words.throttleEffect(values, state.now, ruleOf(state, values)),
@@ -87,6 +88,38 @@ export function release(state, which) {
   let old = null
   if (rule) ask({ title: `Release ${rule.app}?`, verb: 'Release', effect: () => words.releaseEffect(rule, which.row),
     act: () => { old = ruleToRestore(state, which) ?? rule; return change.release(rule) }, undo: () => again(state, old) })
+}
+
+const pauseOfStore = (state, { store }) => state.pauses.find(rule => (rule.store ?? '') === store)
+const pauseAgain = (state, rule) => change.pause({ ...rule, minutes: minutesLeft({ until: words.pauseEnd(rule) }, state.now) })
+const splitExcept = values => ({ ...values, except: values.except.split(',').map(app => app.trim()).filter(Boolean) })
+
+function pause(state) {
+  let old = null
+  ask({
+    title: 'Pause all apps', verb: 'Pause',
+    fields: [
+      h('div.pair', null, storeField(state),
+        h('label', null, 'Except', h('input', { name: 'except', placeholder: 'apps, with commas', autocomplete: 'off', spellcheck: 'false' }))),
+      choice('minutes', 'For', [...times, [0, 'until released']], 30), reason()],
+    effect: values => words.pauseEffect(splitExcept(values), state.now, pauseOfStore(state, values)),
+    act: values => { old = pauseOfStore(state, values); return change.pause(splitExcept(values)) },
+    undo: values => old ? pauseAgain(state, old) : change.unpause(values),
+  })
+}
+
+export const pauseButton = state => h('button.change', { onclick: () => pause(state) }, 'Pause all apps')
+
+/** A pause in the banner, with the button that ends it. */
+export const pauseLine = (state, rule) => h('p.paused', null, icon('hand'), h('b', null, words.paused(rule)),
+  `, ${words.left(words.pauseEnd(rule), state.now)}. ${words.origin(rule)}`,
+  h('button.change', { 'data-store': rule.store ?? '', 'aria-label': `End the pause on ${rule.store ?? 'all stores'}` }, 'End the pause'))
+
+/** Handles a click on the button of a `pauseLine`. */
+export function unpause(state, { dataset }) {
+  const rule = pauseOfStore(state, dataset)
+  if (rule) ask({ title: 'End the pause?', verb: 'End the pause', effect: () => words.unpauseEffect(rule),
+    act: () => change.unpause(rule), undo: () => pauseAgain(state, rule) })
 }
 
 /** Only where a store is behind itself: where nothing is known of it, or another one refuses, nobody may write. */

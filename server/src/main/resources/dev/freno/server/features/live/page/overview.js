@@ -1,5 +1,5 @@
 import { spark, sparkSteps, sparkTop } from './chart.js'
-import { exempt, isBehind, throttleButton } from './dialog.js'
+import { exempt, isBehind, pauseButton, throttleButton } from './dialog.js'
 import { canvas, h, icon, list, say, settle } from './dom.js'
 import { showEvents } from './events.js'
 import * as words from './words.js'
@@ -13,7 +13,7 @@ export default function overview(state) {
   const all = h('section', null, caption, cells)
   const element = h('div', null,
     h('section.band', null, title, troubles, more),
-    h('section.byhand', null, h('h2', null, 'Rules in force', throttleButton(state)), nothing, hand),
+    h('section.byhand', null, h('h2', null, 'Rules in force', throttleButton(state), pauseButton(state)), nothing, hand),
     all, h('section.latest', null, h('h2', null, 'Latest'), latest))
 
   // Of 500 stores only those are drawn that somebody can see.
@@ -34,7 +34,7 @@ export default function overview(state) {
     const stores = worstFirst(state.stores, state.now), held = stores.filter(words.refuses).sort((a, b) => b.waiting.length - a.waiting.length)
     const last = state.events.find(event => event.type === 'OK' && !event.host && event.store)
     const steps = sparkSteps(state.stores), top = sparkTop(state.stores)
-    say(title, words.headline(state))
+    say(title, words.headline(state), state.pauses.length > 0 && `, ${held.length || !state.leader ? 'and' : 'but'} apps are paused`)
     const shown = [...Map.groupBy(held, causeKey).values()].flat().slice(0, troublesShown)
     list(troubles, shown, store => store.name, store => makeTrouble(state, store),
       (row, store) => drawTrouble(row, store, shown.slice(0, shown.indexOf(store)), state, steps))
@@ -42,7 +42,7 @@ export default function overview(state) {
       : !held.length && last && `The last one to refuse was ${words.short(last.store)}, until ${words.instant(last.at)}.`)
 
     const changed = changes(state)
-    say(nothing, !changed.length && 'No app is throttled or exempt, and no host is skipped.')
+    say(nothing, !changed.length && (state.pauses.length ? 'None besides the pause.' : 'No app is throttled or exempt, and no host is skipped.'))
     list(hand, changed, one => one.id, () => h('li'), (row, one) => say(row, icon('hand'),
       h('p', null, h('a', { href: one.to }, one.name), ` ${one.what}`),
       h('p', null, [words.capital(words.left(one.until, state.now)), one.held && words.capital(words.waits(one.held, one)), words.origin(one)].filter(Boolean).join('. '))))

@@ -55,6 +55,8 @@ export const change = {
   exempt: ({ app, store, minutes, reason }) =>
     send('POST', `exempt-app/${encodeURIComponent(app)}`, { store: store || null, ttlMinutes: minutes, reason }),
   unexempt: ({ app, store }) => send('DELETE', `exempt-app/${encodeURIComponent(app)}`, { store: store || null }),
+  pause: ({ store, except, minutes, reason }) => send('POST', 'pause', { store: store || null, except, ttlMinutes: minutes, reason }),
+  unpause: ({ store }) => send('DELETE', 'pause', { store: store || null }),
   skip: ({ host, minutes, reason }) => send('POST', `skip-host/${encodeURIComponent(host)}`, { ttlMinutes: minutes, reason }),
   recover: ({ host }) => send('DELETE', `skip-host/${encodeURIComponent(host)}`, {}),
 }

@@ -150,6 +150,20 @@ export function throttleEffect({ app, store, ratio, minutes }, now, old) {
     old ? ` This replaces a rule: ${share(old.ratio)} refused, ${left(old.until, now)}.` : ''}`
 }
 
+/** The node writes the year 1 as the end of a pause that has none. */
+export const pauseEnd = ({ expireAt }) => expireAt.startsWith('0001') ? null : Date.parse(expireAt)
+export const paused = ({ store, except }) => `All apps${except.length ? ` except ${except.join(', ')}` : ''} are paused${store ? ` on ${store}` : ''}`
+/** The pause that holds an app on a store, if there is one. */
+export const pauseOf = (pauses, app, store) =>
+  pauses.find(pause => isFor(pause, store) && !rulesOf(pause.except.map(name => ({ app: name })), app, store).length)
+
+export function pauseEffect({ store, except, minutes }, now, old) {
+  return `No app${except.length ? ` except ${except.join(', ')}` : ''} may write to ${store || 'any store'} ${
+    minutes ? `until ${clock(now + minutes * minute)}` : 'until somebody ends the pause'}. Throttles and exemptions are kept.${
+    old ? ` This replaces a pause: ${left(pauseEnd(old), now)}.` : ''}`
+}
+export const unpauseEffect = ({ store }) => `Apps may write to ${store ?? 'all stores'} again, at once, unless other rules hold them.`
+
 /** `row` is the app beside which the button was: a rule for several apps ends for all of them. */
 export const releaseEffect = (rule, row) => {
   const every = sameName(rule.app, 'all') ? 'Every app without a rule of its own' : row && !sameName(rule.app, row) && `Every app of ${rule.app}`

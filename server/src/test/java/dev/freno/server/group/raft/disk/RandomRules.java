@@ -1,6 +1,7 @@
 package dev.freno.server.group.raft.disk;
 
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleCommand.DropExpired;
 import dev.freno.core.rules.RuleCommand.ExemptApp;
@@ -12,6 +13,7 @@ import dev.freno.core.rules.RuleCommand.UnthrottleApp;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Generates random rule commands and rule sets, reproducibly from a seeded generator. */
@@ -19,7 +21,7 @@ final class RandomRules {
     private RandomRules() {}
 
     static RuleCommand randomCommand(Random random) {
-        return switch (random.nextInt(10)) {
+        return switch (random.nextInt(12)) {
             case 0, 1, 2, 3 ->
                 new ThrottleApp(
                         randomName(random),
@@ -40,6 +42,15 @@ final class RandomRules {
                         randomOrigin(random));
             case 8 ->
                 new UnexemptApp(randomName(random), randomlyNull(random, randomName(random)), randomOrigin(random));
+            case 9 ->
+                new RuleCommand.PauseApps(new Pause(
+                        randomlyNull(random, randomName(random)),
+                        Stream.generate(() -> randomName(random))
+                                .limit(random.nextInt(3))
+                                .toList(),
+                        randomExpiry(random),
+                        randomOrigin(random)));
+            case 10 -> new RuleCommand.UnpauseApps(randomlyNull(random, randomName(random)), randomOrigin(random));
             default -> new DropExpired(random.nextLong());
         };
     }

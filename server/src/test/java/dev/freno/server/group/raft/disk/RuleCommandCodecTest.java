@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleCommand.DropExpired;
 import dev.freno.core.rules.RuleCommand.ExemptApp;
@@ -17,6 +18,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
 import dev.freno.server.GoldenBinaryFiles;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -76,6 +78,20 @@ final class RuleCommandCodecTest {
             assertThat(decoded(GoldenBinaryFiles.read("raft/command-v3-" + name)))
                     .as(name)
                     .isEqualTo(command);
+        });
+    }
+
+    @Test
+    void pauseCommandsUseFormatVersionFour() {
+        Map<String, RuleCommand> commands = Map.of(
+                "pause",
+                new RuleCommand.PauseApps(new Pause("main1", List.of("größe", "b"), Expiry.NEVER, ORIGIN)),
+                "unpause",
+                new RuleCommand.UnpauseApps(null, ORIGIN));
+
+        commands.forEach((name, command) -> {
+            GoldenBinaryFiles.assertMatchesGoldenFile("raft/command-v4-" + name, RuleCommandCodec.encode(command));
+            assertThat(decoded(RuleCommandCodec.encode(command))).isEqualTo(command);
         });
     }
 
@@ -157,10 +173,10 @@ final class RuleCommandCodecTest {
     /** An older node must stop rather than skip a command that it cannot decode. */
     @Test
     void unknownVersionOrCommandKindIsReportedAsUnsupported() {
-        assertThatThrownBy(() -> RuleCommandCodec.decode(new byte[] {4, 1, 0}))
+        assertThatThrownBy(() -> RuleCommandCodec.decode(new byte[] {5, 1, 0}))
                 .isInstanceOf(RaftDecodingException.UnsupportedFormatVersion.class)
-                .hasMessageContaining("version 4")
-                .hasMessageContaining("knows versions up to 3");
+                .hasMessageContaining("version 5")
+                .hasMessageContaining("knows versions up to 4");
         assertThatThrownBy(() -> RuleCommandCodec.decode(new byte[] {2, 99}))
                 .isInstanceOf(RaftDecodingException.UnsupportedFormatVersion.class)
                 .hasMessageContaining("unknown kind 99");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
@@ -63,6 +64,17 @@ public final class RulesSnapshotTest {
                 .isEqualTo(snapshot);
     }
 
+    @Test
+    void snapshotWithAPauseUsesFormatVersionFive() throws RaftDecodingException {
+        Rules rules = GOLDEN.rules()
+                .withRule(new Pause("main1", List.of("größe", "b"), Expiry.NEVER, ORIGIN))
+                .rules();
+        RulesSnapshot snapshot = new RulesSnapshot(3, 4711, rules, GOLDEN.announced());
+
+        GoldenBinaryFiles.assertMatchesGoldenFile("raft/snapshot-v5", snapshot.encode());
+        assertThat(RulesSnapshot.decode(snapshot.encode())).isEqualTo(snapshot);
+    }
+
     /**
      * Regression: both versions were rejected with "run the freno that wrote it". The first release wrote version 2 and
      * could read version 1.
@@ -118,9 +130,9 @@ public final class RulesSnapshotTest {
 
     @Test
     void snapshotOfANewerVersionIsReportedAsUnsupported() {
-        assertThatThrownBy(() -> RulesSnapshot.decode(ofVersion(5)))
+        assertThatThrownBy(() -> RulesSnapshot.decode(ofVersion(6)))
                 .isInstanceOf(RaftDecodingException.UnsupportedFormatVersion.class)
-                .hasMessageContaining("version 5");
+                .hasMessageContaining("version 6");
     }
 
     /**

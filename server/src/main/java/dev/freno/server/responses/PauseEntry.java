@@ -1,0 +1,65 @@
+package dev.freno.server.responses;
+
+import dev.freno.core.rules.Pause;
+import dev.freno.core.rules.RuleOrigin;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.net.JsonWritable;
+import dev.freno.server.net.JsonWriter;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A pause, as {@code /rules} and {@code /now} list it.
+ *
+ * @param store the store to which the pause is limited; null for all stores
+ * @param expireAt the expiry as an ISO 8601 time, or {@link RulesResponse#NEVER_EXPIRES}
+ * @param by the user or token that set the pause; null if unknown
+ * @param from the address of the client that set the pause; null if unknown
+ */
+public record PauseEntry(
+        @Nullable String store,
+        List<String> exceptApps,
+        String expireAt,
+        String setAt,
+        @Nullable String by,
+        @Nullable String from,
+        @Nullable String reason)
+        implements JsonWritable {
+    /** The key of the list of pauses in both responses. */
+    public static final String LIST = "Pauses";
+
+    public static PauseEntry of(Pause pause) {
+        RuleOrigin origin = pause.origin();
+        return new PauseEntry(
+                pause.store(),
+                pause.exceptApps(),
+                RulesResponse.formatExpiry(pause.expiry()),
+                Instant.ofEpochMilli(origin.atMillis()).toString(),
+                origin.who(),
+                origin.from(),
+                origin.reason());
+    }
+
+    static PauseEntry fromJson(JsonFields json) {
+        return new PauseEntry(
+                json.getStringOrNull("Store"),
+                json.getStrings("Except"),
+                json.getString("ExpireAt"),
+                json.getString("SetAt"),
+                json.getStringOrNull("By"),
+                json.getStringOrNull("From"),
+                json.getStringOrNull("Reason"));
+    }
+
+    @Override
+    public void write(JsonWriter json) {
+        json.putIfNotNull("Store", store)
+                .put("Except", exceptApps)
+                .put("ExpireAt", expireAt)
+                .put("SetAt", setAt)
+                .putIfNotNull("By", by)
+                .putIfNotNull("From", from)
+                .putIfNotNull("Reason", reason);
+    }
+}

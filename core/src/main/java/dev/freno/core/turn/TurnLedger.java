@@ -56,6 +56,7 @@ public final class TurnLedger {
     private double grantedAt = NEVER;
     private double appliedAt = NEVER;
     private double drainUntil = NEVER;
+    private double backlogUntil = NEVER;
     private double plainWriteAt = NEVER;
     private double windowFullAt = NEVER;
     private double normalPriorityWaitedAt = NEVER;
@@ -159,7 +160,7 @@ public final class TurnLedger {
     /** Ends the turns of workers that have been silent for too long. */
     public void expireTurns(double now) {
         for (AppTurns app : activeApps) {
-            double timeout = app.length.timeout();
+            double timeout = now < backlogUntil ? app.length.timeoutWithBacklog(threshold) : app.length.timeout();
             while (!app.running.isEmpty() && now - app.running.getFirst().grantedAt() > timeout) {
                 app.overdue.add(app.running.getFirst());
                 stopRunning(app.running.getFirst(), now);
@@ -208,6 +209,9 @@ public final class TurnLedger {
     private void recordDelay(double delay, double now) {
         UsualDelay before = usualDelay;
         usualDelay = before.record(delay, threshold, now);
+        if (new Target(usualDelay.seconds(), threshold, 0).showsBacklog(delay)) {
+            backlogUntil = now + TurnRule.BACKLOG_MEMORY * threshold;
+        }
         if (usualDelay.isClearlyAbove(before, threshold)) {
             activeApps.forEach(app -> app.window = app.window.forgetBacklog());
         }

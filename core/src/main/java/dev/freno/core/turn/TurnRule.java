@@ -34,6 +34,9 @@ final class TurnRule {
      */
     static final double MAX_IDLE_PAUSE = 1;
 
+    /** After this many thresholds without a backlog, windows grow faster, and silent workers lose their turns sooner. */
+    static final double BACKLOG_MEMORY = 2;
+
     private TurnRule() {}
 
     /**
@@ -101,7 +104,12 @@ final class TurnRule {
      * @param queued the ended turns that were not yet applied when the last turn ended, including that turn
      * @param runTime for how long the last turn ran
      */
-    record Applied(int turns, int inFlight, int queued, double runTime, double delay) {}
+    record Applied(int turns, int inFlight, int queued, double runTime, double delay) {
+        /** Returns whether few turns are left in flight, as after each beat of a rare heartbeat on an idle replica. */
+        boolean hasCaughtUp() {
+            return turns >= 0.7 * inFlight;
+        }
+    }
 
     /**
      * A limit on the turns in flight.
@@ -117,8 +125,8 @@ final class TurnRule {
         /** A window is at most this multiple of its use, which bounds the overshoot if chunks suddenly get heavy. */
         private static final double MAX_GROWTH = 2;
 
-        /** After this many thresholds without a backlog, a window grows faster. */
-        private static final double BACKLOG_MEMORY = 2;
+        /** A busy replica's speed fluctuates, so its window grows by at most this much for each applied turn. */
+        private static final double GROWTH_WITH_BACKLOG = 0.125;
 
         /** Grants may follow each other this much faster than the window needs. */
         private static final double PACE = 1.2;
@@ -166,7 +174,8 @@ final class TurnRule {
                 next = size - weight * (size - useLimit) / 2;
             } else {
                 double larger = doubles ? Math.max(wanted, MAX_GROWTH * applied.queued) : wanted;
-                next = Math.clamp(larger, size, Math.min(size + applied.turns, useLimit));
+                double growth = applied.turns * (isQuiet || applied.hasCaughtUp() ? 1 : GROWTH_WITH_BACKLOG);
+                next = Math.clamp(larger, size, Math.min(size + growth, useLimit));
             }
             next = Math.max(1, next);
             double nextSpacing = doubles ? 0 : Math.min(applied.delay, targetDelay) / (PACE * next);
@@ -226,6 +235,16 @@ final class TurnRule {
         TurnLength afterEnd(double runTime) {
             double latest = longest > runTime ? 0.9 * longest + 0.1 * runTime : runTime;
             return new TurnLength(latest, Math.clamp(MARGIN * latest, MIN_TIMEOUT, MAX_TIMEOUT));
+        }
+
+        /**
+         * Returns the timeout while the replicas have a backlog. A high threshold permits chunks of many seconds, and
+         * waiting for such a chunk costs no speed while the replicas are busy.
+         */
+        double timeoutWithBacklog(double threshold) {
+            return longest > MAX_TIMEOUT / 2 && longest < threshold
+                    ? Math.max(timeout, Math.min(MARGIN * longest, threshold))
+                    : timeout;
         }
 
         /** Shortens the timeout, because a job with a new process for each chunk never ends a turn. */

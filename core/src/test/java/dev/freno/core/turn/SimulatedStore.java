@@ -11,11 +11,12 @@ import java.util.function.DoubleUnaryOperator;
 import java.util.function.IntToDoubleFunction;
 
 /**
- * A primary, a replica that applies chunks one after the other, and a node with a threshold of 1 s, in simulated time.
+ * A primary, a replica that applies chunks one after the other, and a node, in simulated time.
  * The lengths of chunks and the intervals of probes have jitter.
  */
 final class SimulatedStore {
-    static final double SECONDS = 40;
+    double seconds = 40;
+    double threshold = 1;
 
     /** By time: what a chunk costs the replica, as a multiple of its time on the primary. */
     DoubleUnaryOperator slowness = _ -> 1;
@@ -99,11 +100,11 @@ final class SimulatedStore {
         repeat(0.05, () -> ledger.recordActiveSessions(countSessions(), ledger.possibleChunks(), clock()));
         repeat(0.01, () -> {
             ledger.expireTurns(clock());
-            ledger.recordLag(now - probedPosition, 1, clock());
+            ledger.recordLag(now - probedPosition, threshold, clock());
             worstLag = now < measureLagFrom ? 0 : Math.max(worstLag, now - appliedPosition);
             startChunks();
         });
-        while (now < SECONDS) {
+        while (now < seconds) {
             Event next = events.remove();
             now = next.at;
             next.action.run();
@@ -128,7 +129,7 @@ final class SimulatedStore {
     }
 
     private void startChunks() {
-        boolean mayStartMore = now - probedPosition <= 1;
+        boolean mayStartMore = now - probedPosition <= threshold;
         while (mayStartMore) {
             App next = findAppWithRoom();
             mayStartMore = next != null;

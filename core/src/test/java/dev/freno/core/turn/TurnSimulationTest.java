@@ -3,6 +3,7 @@ package dev.freno.core.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,29 @@ class TurnSimulationTest {
         assertLagAndSpeed(1.5, 0.9, store -> {
             store.addApp(32, 0.02);
             store.slowness = time -> time > 15 && time < 28 ? 3 : 1;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.3", "0.7"})
+    void replicaWhoseSpeedFluctuatesStaysBelowTheThreshold(double interval) {
+        // One fast moment of the replica doubled the window, and the next slow moment let the lag pass the threshold.
+        assertLagAndSpeed(1, 0.9, store -> {
+            store.addApp(8, 0.02);
+            store.slowness = time -> new SplittableRandom((long) (time / interval)).nextDouble(1, 3);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.5", "0"})
+    void chunksOfSeveralSecondsSettleBelowAHighThreshold(double slowness) {
+        // Each such chunk was taken for a silent worker, so all workers ran at once.
+        assertLagAndSpeed(10, 0.9, store -> {
+            store.addApp(32, 3);
+            store.slowness = _ -> slowness;
+            store.threshold = 10;
+            store.seconds = 300;
+            store.measureLagFrom = 120;
         });
     }
 
@@ -185,8 +209,7 @@ class TurnSimulationTest {
                     store.slowness = _ -> 0;
                     store.applicationSessions = chunks -> 1 + 3 * Math.max(0, chunks - freeCores);
                 }))
-                .allSatisfy(run ->
-                        assertThat(run.appliedWork() / SimulatedStore.SECONDS).isBetween(minChunks, maxChunks));
+                .allSatisfy(run -> assertThat(run.appliedWork() / run.seconds).isBetween(minChunks, maxChunks));
     }
 
     @ParameterizedTest

@@ -26,6 +26,10 @@ public final class AppName {
     /** The app name under which other freno groups that throttle the same databases (a share domain) send checks. */
     public static final String SHARE_DOMAIN_CHECK = "freno-share-domain";
 
+    /** The default app of {@code freno change}. */
+    public static final String CHANGE = "change";
+
+    private static final Pattern CHANGE_JOB = Pattern.compile(CHANGE + ":[0-9a-f]{6}");
     private static final char SEPARATOR = ':';
     private static final Set<String> INTERNAL = Set.of(SELF_CHECK, SHARE_DOMAIN_CHECK);
 
@@ -37,6 +41,16 @@ public final class AppName {
             Pattern.compile("^\\s+|\\s+$|\\s*:\\s*", Pattern.UNICODE_CHARACTER_CLASS);
 
     private AppName() {}
+
+    /** Returns the app name of one job of {@code freno change}, such as {@code change:7f3a12}. */
+    public static String ofChangeJob(String jobId) {
+        return CHANGE + SEPARATOR + jobId;
+    }
+
+    /** Returns the name for a metric's label. Each statement has another job id, and would otherwise add a time series. */
+    public static String withoutJobId(String app) {
+        return CHANGE_JOB.matcher(app).matches() ? CHANGE : app;
+    }
 
     /** Returns whether an app name is reserved for freno's own checks. Such an app cannot be throttled. */
     public static boolean isInternal(String name) {

@@ -3,6 +3,7 @@ package dev.freno.server.counters;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.rules.AppName;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -230,7 +232,7 @@ public final class CheckCounters {
             evictCountersKeepingTotals(
                     pair -> !apps.containsKey(pair.app)
                             && !Set.of(OTHER, EVICTED_APPS).contains(pair.app),
-                    pair -> new AppAndStore(EVICTED_APPS, pair.store));
+                    pair -> new AppAndStore(isOfChangeJobs(pair) ? AppName.CHANGE : EVICTED_APPS, pair.store));
         }
     }
 
@@ -282,8 +284,27 @@ public final class CheckCounters {
         return reader;
     }
 
+    private static boolean isOfChangeJobs(AppAndStore pair) {
+        return AppName.withoutJobId(pair.app).equals(AppName.CHANGE);
+    }
+
+    /** Adds up the jobs of {@code freno change} as one app. Evicted jobs stay in that sum, which must not decrease. */
+    private Map<AppAndStore, CountsByReason> countersByLabels() {
+        Map<AppAndStore, CountsByReason> sums = new HashMap<>();
+        BiConsumer<AppAndStore, CountsByReason> addToSum = (pair, tally) -> sums.computeIfAbsent(
+                        new AppAndStore(AppName.withoutJobId(pair.app), pair.store), _ -> new CountsByReason())
+                .addChecks(tally);
+        tallies.forEach(addToSum);
+        retired.forEach((pair, tally) -> {
+            if (isOfChangeJobs(pair) && !REMOVED.equals(pair.store)) {
+                addToSum.accept(pair, tally);
+            }
+        });
+        return sums;
+    }
+
     public synchronized void writeMetrics(MetricWriter metrics) {
-        tallies.forEach((pair, tally) -> {
+        countersByLabels().forEach((pair, tally) -> {
             String store = pair.store == null ? UNKNOWN : pair.store.toString();
             for (CheckOutcome outcome : CheckOutcome.values()) {
                 String name = outcome.name().toLowerCase(Locale.ROOT);
@@ -308,7 +329,7 @@ public final class CheckCounters {
                 // The variable check.any is the total over all apps. If a client names its app "any", add its checks
                 // only once.
                 boolean isTotal = pair.app.equals(EVICTED_APPS) || (pair.app + ".").startsWith(ANY + ".");
-                for (String app : isTotal ? List.of(ANY) : List.of(ANY, pair.app)) {
+                for (String app : isTotal ? List.of(ANY) : List.of(ANY, AppName.withoutJobId(pair.app))) {
                     add(vars, "check." + app, tally);
                     if (pair.store == null) {
                         add(vars, "check." + app + "." + UNKNOWN, tally);

@@ -289,4 +289,19 @@ class CheckCountersTest {
         checks.accept((app, store, reason, count) -> taken.add(app + " " + store + " " + reason + " " + count));
         return taken;
     }
+
+    @Test
+    void jobsOfFrenoChangeShareOneSeriesThatSurvivesTheirEviction() {
+        CheckCounters counters = counters(1);
+        for (int job = 0; job < CheckCounters.MAX_APPS; job++) {
+            count(counters, "change:%06x".formatted(job), "s0", ALLOWED);
+        }
+        counters.evictIdleApps(0);
+        counters.evictIdleApps(CheckCounters.MIN_IDLE_TIME.toNanos());
+        count(counters, "change:7f3a12", "s0", ALLOWED);
+
+        assertThat(CollectedMetrics.collect(counters::writeMetrics))
+                .containsEntry("freno_checks_total.change.mysql/s0.allowed", CheckCounters.MAX_APPS + 1.0)
+                .allSatisfy((series, _) -> assertThat(series).doesNotContain("change:"));
+    }
 }

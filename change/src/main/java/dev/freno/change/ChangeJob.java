@@ -33,6 +33,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -539,6 +540,22 @@ public final class ChangeJob implements AutoCloseable {
         return remaining == null && plan().matching() == null
                 ? null
                 : MatchingRowCounter.start(sessions, plan(), remaining);
+    }
+
+    /** Estimates the rows that the job has yet to change, within a chunk's timeout. Call it between two steps. */
+    public OptionalLong estimateRemainingRows() {
+        ChunkExecutor started = chunks;
+        if (started == null || started.checkpoint().list() != null) {
+            return OptionalLong.empty();
+        }
+        try {
+            return transactions.runReadOnly(
+                    TransactionPurpose.CHANGE,
+                    connection -> MatchingRowSample.estimate(connection, plan(), started.remainingRows()));
+        } catch (SQLException unmeasured) {
+            rollBackOrDisconnect();
+            return OptionalLong.empty();
+        }
     }
 
     /** Compares the rows of {@link StepResult.MatchingRowsFound} with the table's size. Call it between two steps. */

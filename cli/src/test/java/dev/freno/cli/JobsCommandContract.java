@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,7 +78,7 @@ abstract class JobsCommandContract extends ChangeRunContract {
             assertThat(allowed.awaitExit()).as(allowed.logs()).isZero();
         }
         assertThat(queryLong("select sum(total) from orders")).isEqualTo(104);
-        assertThat(runJobsCommand("job", 0)).startsWith("No job is running");
+        assertThat(runJobsCommand("job", 0)).containsPattern(ID + " +finished at .* after .* 100 % +4 +0 +job on ");
         assertThat(runJobsCommand("job", 1, "stop", "000000")).contains("sees no job 000000");
     }
 
@@ -145,10 +146,38 @@ abstract class JobsCommandContract extends ChangeRunContract {
         }
         execute("update freno_jobs set updated_at = updated_at - interval '1' minute");
         assertThat(awaitListing("died at"))
-                .containsPattern("- +last chunk at [-\\d: ]+ 25 % +1,200 +- +DELETE FROM old\\?\\[2J")
+                .containsPattern("- +last chunk at [-\\d: ]+ - +1,200 +- +- +DELETE FROM old\\?\\[2J")
                 .containsPattern("abcdef +unknown to this release");
         assertThat(runJobsCommand("job", 0, "stop", ID, "--for=0")).contains("is not running");
         assertThat(runJobsCommand("job", 0, "--json"))
                 .containsPattern("\"StopRequestedBy\":\"job on .*\"StopEnds\":null");
+    }
+
+    /** Regression: a quiet purge showed the searched share of its table as done, and no remaining rows. */
+    @Tag("slow")
+    @Test
+    void quietPurgeEstimatesItsRemainingRowsFromASample(@TempDir Path directory) throws SQLException {
+        execute("create table events (id int primary key, age int)");
+        execute("insert into events with recursive n (i) as (select 0 union all select i + 1 from n where i < 249)"
+                + " select a.i * 250 + b.i, 250 - a.i from n a, n b");
+        try (FrenoProcess job = startChangeCommand(
+                directory,
+                "--quiet",
+                "--json",
+                "--max-rate=5",
+                "--chunk-time=5s",
+                "DELETE FROM events WHERE age > 140")) {
+            Eventually.eventually(
+                    "an estimate of 27,500 rows",
+                    NodeFixture.SOON,
+                    () -> runJobsCommand("job", 0, "--json").matches("(?s).*\"RemainingRows\":2[67]\\d{3},.*"));
+            runJobsCommand(
+                    "job",
+                    0,
+                    "stop",
+                    runJobsCommand("job", 0, "--json").replaceFirst("(?s).*?\"Id\":\"(\\w+).*", "$1"));
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(1);
+            assertThat(job.out()).containsPattern("\"RemainingRows\":2[67]\\d{3},");
+        }
     }
 }

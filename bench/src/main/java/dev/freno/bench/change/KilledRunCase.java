@@ -23,7 +23,7 @@ final class KilledRunCase implements TestCaseRun {
         CHUNK("update \\S*freno_jobs"),
         BETWEEN_JOBS("as between_jobs"),
         SECOND_JOB("set points"),
-        END_OF_JOBS("delete from \\S*freno_jobs\\S* where name = .*freno job "),
+        END_OF_JOBS("format=1&state=FINISHED"),
         MAINTENANCE("vacuum \\(|analyze table"),
         LAST_QUERY("as after_jobs");
 

@@ -3,14 +3,15 @@ package dev.freno.change.checkpoint;
 import dev.freno.change.session.TransactionRunner.TransactionBody;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.table.Dialect;
-import dev.freno.change.table.PostgreSqlDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,23 +40,11 @@ public record JobRegistry(Dialect dialect, String table) {
     private static final String STOP = "freno stop ";
     private static final Duration KEPT = Duration.ofDays(7);
 
-    /** The commit does not wait for a synchronous standby, because a job that waits for that standby must stay visible. */
-    private static final String POSTGRES_LIMITS = "SELECT set_config('lock_timeout', '1s', true),"
-            + " set_config('statement_timeout', '5s', true), set_config('synchronous_commit', 'local', true),"
-            + " set_config('idle_in_transaction_session_timeout', '10s', true)";
-
-    private static final String POSTGRES_TABLES = "SELECT relnamespace::regnamespace || '.freno_jobs' FROM pg_class"
-            + " WHERE relname = 'freno_jobs' AND relkind = 'r' AND has_table_privilege(oid, 'SELECT')"
-            + " AND has_schema_privilege(relnamespace, 'USAGE')";
-
-    private static final String MYSQL_TABLE = "SELECT CONCAT('`', REPLACE(table_schema, '`', '``'), '`.freno_jobs')"
-            + " FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'freno_jobs'";
-
     /** A job's status, and the time since it was written. */
     public record SavedStatus(String id, JobStatus status, String statement, Duration age) {}
 
     /** The checkpoint of a job that has not reached its end, and the time since its last chunk. */
-    public record UnfinishedCheckpoint(String name, String statement, int percent, long changedRows, Duration age) {}
+    public record UnfinishedCheckpoint(String name, String statement, long changedRows, Duration age) {}
 
     /** Runs a short transaction with timeouts, on a connection without an open one. Restores the connection's settings. */
     public static <T extends @Nullable Object> T inTransaction(Connection connection, TransactionBody<T> work)
@@ -65,9 +54,7 @@ public record JobRegistry(Dialect dialect, String table) {
         connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MILLIS);
         try {
             connection.setAutoCommit(false);
-            if (Dialect.of(connection) instanceof PostgreSqlDialect) {
-                Sql.execute(connection, POSTGRES_LIMITS);
-            }
+            JobsTableDialect.of(Dialect.of(connection)).limitTransaction(connection);
             T result = work.run(connection);
             connection.commit();
             return result;
@@ -88,26 +75,30 @@ public record JobRegistry(Dialect dialect, String table) {
 
     /** Gives a MySQL session short lock timeouts, unless it is a job's, which has them. PostgreSQL needs no such call. */
     public static void limitLockWaits(Connection connection) throws SQLException {
-        if (!(Dialect.of(connection) instanceof PostgreSqlDialect)) {
-            Sql.execute(connection, "SET lock_wait_timeout = 2, innodb_lock_wait_timeout = 2");
-        }
+        JobsTableDialect.of(Dialect.of(connection)).limitSession(connection);
+    }
+
+    /** A job without the table is stopped by ending its session, which only a query reveals. */
+    public static void requireLiveSession(Connection connection) throws SQLException {
+        Sql.execute(connection, "SELECT 1");
     }
 
     /** Returns the table that a session means by {@code freno_jobs}; null if the account sees none. */
     public static @Nullable JobRegistry findOfSession(Connection connection) throws SQLException {
-        return find(connection, " AND oid = to_regclass('freno_jobs')").stream()
+        return find(connection, JobsTableDialect::tableOfSessionQuery).stream()
                 .findFirst()
                 .orElse(null);
     }
 
     /** Returns the tables of the session's database that the account sees. On PostgreSQL, each schema can have one. */
     public static List<JobRegistry> findAll(Connection connection) throws SQLException {
-        return find(connection, " ORDER BY 1");
+        return find(connection, JobsTableDialect::allTablesQuery);
     }
 
-    private static List<JobRegistry> find(Connection connection, String postgresClause) throws SQLException {
+    private static List<JobRegistry> find(Connection connection, Function<JobsTableDialect, String> query)
+            throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        String sql = dialect instanceof PostgreSqlDialect ? POSTGRES_TABLES + postgresClause : MYSQL_TABLE;
+        String sql = query.apply(JobsTableDialect.of(dialect));
         return Sql.queryColumn(connection, sql).stream()
                 .map(table -> new JobRegistry(dialect, table))
                 .toList();
@@ -136,9 +127,7 @@ public record JobRegistry(Dialect dialect, String table) {
                 connection,
                 "INSERT INTO " + table + " (name, work, done_to, about, changed, ends_at, chunks, seen, finished)"
                         + " VALUES (?, ?, ?, ?, ?, '', 0, 0, TRUE) "
-                        + (dialect instanceof PostgreSqlDialect
-                                ? "ON CONFLICT (name) DO UPDATE SET"
-                                : "ON DUPLICATE KEY UPDATE")
+                        + JobsTableDialect.of(dialect).upsertClause()
                         + " work = ?, done_to = ?, about = ?, changed = ?, updated_at = CURRENT_TIMESTAMP",
                 parameters);
     }
@@ -180,10 +169,14 @@ public record JobRegistry(Dialect dialect, String table) {
                 .orElse(null);
     }
 
+    /** Reads the finished jobs separately, so that many of them cannot push a stopped job out of the list. */
     public List<SavedStatus> readStatuses(Connection connection) throws SQLException {
-        return selectRows(connection, "name LIKE ? AND ends_at = ''", STATUS + "%").stream()
-                .map(JobRegistry::toStatus)
-                .toList();
+        List<SavedStatus> statuses = new ArrayList<>();
+        for (String comparison : List.of("NOT LIKE", "LIKE")) {
+            String condition = "name LIKE ? AND ends_at = '' AND done_to " + comparison + " '%&state=FINISHED&%'";
+            selectRows(connection, condition, STATUS + "%").forEach(row -> statuses.add(toStatus(row)));
+        }
+        return statuses;
     }
 
     /** Reads only the columns that all releases fill in the same way. */
@@ -192,19 +185,15 @@ public record JobRegistry(Dialect dialect, String table) {
                 .map(row -> new UnfinishedCheckpoint(
                         text(row, "name"),
                         abbreviate(JobText.readSql(text(row, "work"))),
-                        number(row, "seen") < number(row, "about")
-                                ? (int) (100.0 * number(row, "seen") / number(row, "about"))
-                                : -1,
                         number(row, "changed"),
                         age(row)))
                 .toList();
     }
 
-    /** Deletes the status of a finished job, and the rows that other jobs left behind more than a week ago. */
-    public void removeFinishedJob(Connection connection, String id) throws SQLException {
+    /** Deletes the statuses and the ended stop requests that are more than a week old. */
+    public void removeOldRows(Connection connection) throws SQLException {
         requireWritableServer(connection);
         String delete = "DELETE FROM " + table + " WHERE name = ?";
-        Sql.execute(connection, delete, STATUS + id);
         String isOld = " AND updated_at < CURRENT_TIMESTAMP - INTERVAL '" + KEPT.toDays() + "' DAY";
         for (Map<String, String> row : selectRows(
                 connection, "(name LIKE ? OR name LIKE ?) AND ends_at = ''" + isOld, STATUS + "%", STOP + "%")) {
@@ -216,13 +205,11 @@ public record JobRegistry(Dialect dialect, String table) {
 
     private List<Map<String, String>> selectRows(Connection connection, String condition, Object... values)
             throws SQLException {
-        String age = dialect instanceof PostgreSqlDialect
-                ? "CAST(extract(epoch FROM clock_timestamp() - updated_at) AS bigint)"
-                : "UNIX_TIMESTAMP() - UNIX_TIMESTAMP(updated_at)";
+        String age = JobsTableDialect.of(dialect).ageExpression();
         return Sql.queryRows(
                 connection,
                 "SELECT name, SUBSTRING(work, 1, " + 2 * LONGEST_STATEMENT + ") AS work, SUBSTRING(done_to, 1, "
-                        + LONGEST_STATEMENT + ") AS done_to, about, seen, changed, " + age + " AS age FROM " + table
+                        + LONGEST_STATEMENT + ") AS done_to, about, changed, " + age + " AS age FROM " + table
                         + " WHERE " + condition + " ORDER BY updated_at DESC LIMIT " + MAX_ROWS,
                 values);
     }

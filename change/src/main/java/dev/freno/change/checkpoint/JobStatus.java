@@ -16,6 +16,7 @@ import java.util.Map;
  * @param detail completes the state for people, as in "for db2" or "by --until"; may be empty
  * @param secondsInState for how long the run has been in this state
  * @param percent the completed share of the current job; negative if it is unknown
+ * @param remainingRows the estimated rows that the current job has yet to change; negative if they are unknown
  * @param account the run's account in the database
  * @param host the machine on which the run's process is
  * @param checkpoint the name of the current job's checkpoint; empty if there is none
@@ -26,6 +27,7 @@ public record JobStatus(
         long secondsInState,
         int percent,
         long changedRows,
+        long remainingRows,
         String account,
         String host,
         String checkpoint) {
@@ -37,7 +39,6 @@ public record JobStatus(
         WAITING,
         STOPPED,
         FAILED,
-        /** Stored only if the account may not delete the row of a finished run. */
         FINISHED,
         /** Never stored: the state of a row in a later format, or of a damaged one. */
         UNKNOWN
@@ -50,7 +51,8 @@ public record JobStatus(
 
     String encode() {
         return "format=" + FORMAT + "&state=" + state + "&detail=" + escape(detail) + "&seconds=" + secondsInState
-                + "&percent=" + percent + "&account=" + escape(account) + "&host=" + escape(host) + "&checkpoint="
+                + "&percent=" + percent + "&remaining=" + remainingRows + "&account=" + escape(account) + "&host="
+                + escape(host) + "&checkpoint="
                 + escape(checkpoint);
     }
 
@@ -59,7 +61,7 @@ public record JobStatus(
     }
 
     static JobStatus decode(String text, long changedRows) {
-        JobStatus unknown = new JobStatus(State.UNKNOWN, "", 0, -1, changedRows, "", "", "");
+        JobStatus unknown = new JobStatus(State.UNKNOWN, "", 0, -1, changedRows, -1, "", "", "");
         try {
             Map<String, String> values = new HashMap<>();
             Arrays.stream(text.split("&", -1))
@@ -75,6 +77,7 @@ public record JobStatus(
                     Integer.parseInt(values.getOrDefault("seconds", "0")),
                     Integer.parseInt(values.getOrDefault("percent", "-1")),
                     changedRows,
+                    Long.parseLong(values.getOrDefault("remaining", "-1")),
                     values.getOrDefault("account", ""),
                     values.getOrDefault("host", ""),
                     values.getOrDefault("checkpoint", ""));

@@ -3,7 +3,6 @@ package dev.freno.change.checkpoint;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.table.Dialect;
-import dev.freno.change.table.PostgreSqlDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientException;
@@ -42,26 +41,6 @@ public final class JobsTable {
             "EXPLAIN UPDATE freno_jobs SET about = about WHERE name = ''",
             "EXPLAIN INSERT INTO freno_jobs (name, work, ends_at, about, chunks, seen, changed, finished)"
                     + " VALUES ('', '', '', 0, 0, 0, 0, FALSE)");
-
-    /**
-     * Generates the missing {@code GRANT} statements for {@code freno_jobs} on PostgreSQL, if the current role owns
-     * that table. The database owner, and roles that may write to a table in the job's schema, get read and write
-     * privileges. Roles that may only read such a table get {@code SELECT}, so that their backups keep working.
-     */
-    private static final String MISSING_GRANTS = """
-            WITH jobs AS (SELECT oid FROM pg_class WHERE oid = to_regclass('freno_jobs') AND pg_has_role(relowner, 'USAGE')),
-            tables AS (SELECT relowner, relacl FROM pg_class WHERE relkind IN ('r', 'p') AND relname <> 'freno_jobs'
-              AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass(?))),
-            users (role, writes) AS (
-              SELECT datdba, true FROM pg_database WHERE datname = current_database()
-              UNION SELECT relowner, true FROM tables
-              UNION SELECT grantee, privilege_type <> 'SELECT' FROM tables, aclexplode(relacl)
-                WHERE privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE'))
-            SELECT 'GRANT ' || CASE WHEN writes THEN 'SELECT, INSERT, UPDATE, DELETE' ELSE 'SELECT' END
-              || ' ON freno_jobs TO ' || string_agg(quote_ident(rolname), ', ')
-            FROM jobs, users JOIN pg_roles r ON r.oid = role
-            WHERE NOT has_table_privilege(role, jobs.oid, CASE WHEN writes THEN 'UPDATE' ELSE 'SELECT' END)
-            GROUP BY writes""";
 
     /** PostgreSQL's SQLSTATE {@code object_not_in_prerequisite_state}. */
     private static final String NOT_READY = "55000";
@@ -126,12 +105,10 @@ public final class JobsTable {
                     NOT_READY);
         }
         try {
-            if (!exists && isTrial && !(dialect instanceof PostgreSqlDialect)) {
-                // MySQL cannot roll back CREATE TABLE, but PREPARE checks the privilege without creating the table.
-                Sql.execute(connection, "PREPARE freno_trial FROM '" + create + "'");
+            if (!exists && isTrial && !JobsTableDialect.of(dialect).tryCreate(connection, create)) {
                 return true;
             }
-            if (!exists) {
+            if (!exists && !isTrial) {
                 Sql.execute(connection, create);
             }
             for (String use : PRIVILEGE_CHECKS) {
@@ -151,11 +128,7 @@ public final class JobsTable {
                     state,
                     refused);
         }
-        if (dialect instanceof PostgreSqlDialect) {
-            for (String missing : Sql.queryColumn(connection, MISSING_GRANTS, jobTable)) {
-                Sql.execute(connection, missing);
-            }
-        }
+        JobsTableDialect.of(dialect).shareWithOtherAccounts(connection, jobTable);
         return !exists;
     }
 }

@@ -7,7 +7,6 @@ import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.table.Dialect;
-import dev.freno.change.table.PostgreSqlDialect;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -70,11 +69,7 @@ public final class TableCheckpointStore implements CheckpointStore {
 
     /** Returns the name of {@code freno_jobs} that is also valid in a session with another database or search path. */
     public String findQualifiedTableName(Connection connection) throws SQLException {
-        return dialect instanceof PostgreSqlDialect
-                ? Sql.queryString(
-                        connection,
-                        "SELECT relnamespace::regnamespace || '.freno_jobs' FROM pg_class WHERE oid = to_regclass('freno_jobs')")
-                : "`" + connection.getCatalog().replace("`", "``") + "`.freno_jobs";
+        return JobsTableDialect.of(dialect).findQualifiedName(connection);
     }
 
     /** Returns a store that reads and updates the same checkpoint through the {@link #findQualifiedTableName}. */

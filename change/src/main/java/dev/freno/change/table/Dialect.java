@@ -88,6 +88,11 @@ public interface Dialect {
     /** Returns a table's row count according to the server's statistics; 0 if there are no statistics. */
     long estimatedRows(Connection connection, String table) throws SQLException;
 
+    /** Returns the clause after a table's name that reads only this share of its pages; empty if the database has none. */
+    default String tableSampleClause(double share) {
+        return "";
+    }
+
     /** Returns the average length of a table's rows according to the statistics of MySQL or MariaDB; 0 if unknown. */
     default long averageRowBytes(Connection connection, String table) throws SQLException {
         return 0;

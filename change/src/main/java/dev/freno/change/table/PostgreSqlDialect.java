@@ -154,6 +154,12 @@ public final class PostgreSqlDialect implements Dialect {
         return false;
     }
 
+    /** Each run reads the same pages, so that the estimates of two nights can be compared. */
+    @Override
+    public String tableSampleClause(double share) {
+        return " TABLESAMPLE SYSTEM (" + 100 * share + ") REPEATABLE (0)";
+    }
+
     @Override
     public String hashExpression(List<String> columns) {
         return "hashtextextended(CAST(ROW(" + String.join(", ", columns) + ") AS text), 0)";

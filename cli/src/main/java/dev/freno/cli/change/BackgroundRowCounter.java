@@ -4,6 +4,7 @@ import dev.freno.change.ChangeJob;
 import dev.freno.change.MatchingRowCounter;
 import dev.freno.change.TableShare;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.change.status.RunTracker;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the rows that match a job's condition on a second connection, while the job runs. The count is repeated after
  * 10, 20, 40 … minutes, since the application may add rows. A count that has met a migration, or was postponed, is repeated after
- * 5, 10, 20 … seconds. If a count fails otherwise, the job's progress is estimated from the rows read.
+ * 5, 10, 20 … seconds. If a count fails otherwise, the job's completed share stays unknown.
  *
  * <p>Not thread-safe: only the job's thread may call this class.
  */
@@ -26,7 +27,7 @@ final class BackgroundRowCounter implements AutoCloseable {
     private static final Duration FIRST_RETRY_PAUSE = Duration.ofSeconds(5);
 
     private final ChangeJob job;
-    private final ProgressPrinter view;
+    private final RunTracker tracker;
     private final StatementCanceller canceller;
     private final boolean needsShare;
     private Duration interval = FIRST_INTERVAL;
@@ -39,10 +40,10 @@ final class BackgroundRowCounter implements AutoCloseable {
     private volatile @Nullable TableShare share;
 
     /** @param needsShare whether a count that begins before the job's first change also finds the share of the table */
-    BackgroundRowCounter(ChangeJob job, ProgressPrinter view, StatementCanceller canceller, boolean needsShare) {
+    BackgroundRowCounter(ChangeJob job, RunTracker tracker, StatementCanceller canceller, boolean needsShare) {
         this.needsShare = needsShare;
         this.job = job;
-        this.view = view;
+        this.tracker = tracker;
         this.canceller = canceller;
     }
 
@@ -51,7 +52,7 @@ final class BackgroundRowCounter implements AutoCloseable {
         startedNanos = System.nanoTime();
         hasMetLock = false;
         isPostponed = false;
-        long changedBefore = view.changedRows();
+        long changedBefore = tracker.status().currentJob().rowsChangedInThisRun();
         try {
             MatchingRowCounter count = job.startRowCount();
             if (count != null) {
@@ -71,7 +72,7 @@ final class BackgroundRowCounter implements AutoCloseable {
                     : TableShare.ofUnknownTable(count.countRows());
             // On MySQL, a cancelled count can return a wrong number.
             if (!isClosed && !isPostponed) {
-                view.onRowsCounted(counted.matchingRows(), changedBefore, ShareOfTable.describe(counted));
+                tracker.onRowsCounted(counted.matchingRows(), changedBefore, ShareOfTable.describe(counted));
                 share = counted;
             }
         } catch (SQLException uncounted) {

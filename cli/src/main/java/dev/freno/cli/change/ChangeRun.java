@@ -6,7 +6,13 @@ import dev.freno.change.StepResult.RestartBehavior;
 import dev.freno.change.script.Script;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.cli.command.FrenoCommand;
+import dev.freno.cli.change.status.ChangeResult;
+import dev.freno.cli.change.status.ProgressPrinter;
+import dev.freno.cli.change.status.RowTotals;
+import dev.freno.cli.change.status.RunLog;
+import dev.freno.cli.change.status.RunTracker;
+import dev.freno.cli.change.status.StopCause;
+import dev.freno.cli.change.status.WaitReasons;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
@@ -41,6 +47,7 @@ public final class ChangeRun {
     private final OutputSettings output;
     private final RunLog log;
     private final ProgressPrinter view;
+    private final RunTracker tracker;
     private final StopSwitch stop = new StopSwitch();
     private Database database;
 
@@ -95,7 +102,8 @@ public final class ChangeRun {
         this.dryRunRows = isDryRun ? RowTotals.NONE : null;
         this.output = output;
         this.log = new RunLog(output.terminal(), output.isQuiet(), System::currentTimeMillis);
-        this.view = new ProgressPrinter(log, change.pastTenseVerb(), System::currentTimeMillis);
+        this.view = new ProgressPrinter(log);
+        this.tracker = new RunTracker(view, change.pastTenseVerb(), System::currentTimeMillis);
     }
 
     /** Sets the deadline of {@code --until}. Call it before {@link #run}. */
@@ -118,7 +126,7 @@ public final class ChangeRun {
 
     /** Asks the run to stop because of Ctrl-C, SIGTERM or SIGHUP, and returns without waiting. Thread-safe. */
     public void stop() {
-        stop.requestStop(StopSwitch.StopCause.SIGNAL);
+        stop.requestStop(StopCause.SIGNAL);
     }
 
     /**
@@ -158,8 +166,9 @@ public final class ChangeRun {
             throw recordFailure(new IOException(stoppedFromOutside));
         }
         // A nightly job that is held each night would otherwise change nothing for weeks, without a mail from cron.
-        boolean hasRunInVain = stop.stopCause() == StopSwitch.StopCause.DEADLINE && !view.hasChangedRows();
-        if (!isFinished && (hasRunInVain || isHeldUpByLocks || stop.stopCause() == StopSwitch.StopCause.SIGNAL)) {
+        boolean hasRunInVain =
+                stop.stopCause() == StopCause.DEADLINE && !tracker.status().hasChangedRows();
+        if (!isFinished && (hasRunInVain || isHeldUpByLocks || stop.stopCause() == StopCause.SIGNAL)) {
             log.printBufferedLines();
         }
         return isFinished;
@@ -179,20 +188,18 @@ public final class ChangeRun {
 
     /** Returns the run's outcome as one line of JSON. Also works after {@link #logIn} or {@link #run} has thrown. */
     public String resultAsJson() {
-        return view.buildChangeResult(stoppedBy(), error, dryRunRows, keptRows).toJson();
+        return new ChangeResult(tracker.status(), stoppedBy(), error, dryRunRows, keptRows).toJson();
     }
 
-    private StopSwitch.@Nullable StopCause stoppedBy() {
+    private @Nullable StopCause stoppedBy() {
         if (isFinished) {
             return null;
         }
         if (keptRows > 0) {
-            return StopSwitch.StopCause.KEPT_ROWS;
+            return StopCause.KEPT_ROWS;
         }
-        StopSwitch.StopCause requested = stop.stopCause();
-        return requested != null && Objects.equals(error, stop.outsideMessage())
-                ? requested
-                : StopSwitch.StopCause.ERROR;
+        StopCause requested = stop.stopCause();
+        return requested != null && Objects.equals(error, stop.outsideMessage()) ? requested : StopCause.ERROR;
     }
 
     private void watchReplicasAndRun(Connection session) throws SQLException, IOException {
@@ -200,45 +207,45 @@ public final class ChangeRun {
         ChangeSettings.ThrottleOptions guard = change.throttling();
         if (guard.service() == null) {
             try (WatchedDatabase node = WatchedDatabase.start(database, session, guard, view::printLine)) {
-                runThrottled(session, node.throttleClient(), node.storeName(), (monitor, sessions) -> {
+                if (!output.isQuiet()) {
+                    FrenoService.noteUnaskedService(System.getenv()).ifPresent(view::printLine);
+                }
+                runThrottled(session, node.throttleClient(), guard.app(), node.storeName(), (monitor, sessions) -> {
                     monitor.explainHolds(node::report);
                     monitor.followServers(node, sessions);
                 });
             }
             return;
         }
-        String service = guard.service().replaceFirst("//.*@", "//");
         new PrimaryCheck(database, guard).requirePrimaryAndReplicas(session, null);
-        view.printLine(database.describeServer(session) + ": asking " + service + " about " + guard.store());
+        FrenoService service = FrenoService.connect(guard.service(), guard.app(), guard.store(), identity.id());
+        view.printLine(database.describeServer(session) + ": " + service.describe());
         runThrottled(
                 session,
-                createRemoteFrenoClient(guard.service()),
+                service.client(),
+                service.app(),
                 guard.store(),
-                (monitor, _) -> monitor.printAfterLongHold(
-                        "This command shows why the job waits:\n  " + FrenoCommand.programName() + " explain --server "
-                                + service + " --app " + guard.app() + " --store " + guard.store()));
-    }
-
-    /** Creates a client for the service of {@code --freno}, which logs in with {@code FRENO_TOKEN} if that is set. */
-    private static Freno createRemoteFrenoClient(String url) {
-        String token = System.getenv().getOrDefault("FRENO_TOKEN", "").strip();
-        return token.isEmpty() ? Freno.at(url) : Freno.at(url).withToken(token);
+                (monitor, _) -> monitor.printAfterLongHold(service.suggestExplainCommand()));
     }
 
     private void runThrottled(
-            Connection session, Freno client, String store, BiConsumer<RunMonitor, JobSessions> startMonitoring)
+            Connection session,
+            Freno client,
+            String app,
+            String store,
+            BiConsumer<RunMonitor, JobSessions> startMonitoring)
             throws SQLException, IOException {
-        String app = change.throttling().app();
+
         Freno freno = dryRunRows == null
-                ? client.withListener(view)
-                : client.withListener(view).withListener(new FirstThrottleReasonPrinter());
+                ? client.withListener(tracker)
+                : client.withListener(tracker).withListener(new FirstThrottleReasonPrinter());
         Throttler throttler = freno.throttler(app, store);
-        try (RunMonitor monitor = new RunMonitor(view, stop);
+        try (RunMonitor monitor = new RunMonitor(view, tracker, stop);
                 JobSessions sessions = new JobSessions(database, change.timing(), view::printLine)) {
             sessions.adopt(session);
             sessions.killedSessionDetector()
                     .whenKilled(() -> stop.requestStopFromOutside(
-                            StopSwitch.StopCause.KILLED_SESSION,
+                            StopCause.KILLED_SESSION,
                             "an administrator has ended the job's session in the database, so the job has stopped"));
             stop.onStopRequested(() -> sessions.statementCanceller()
                     .startCancelling(change.timing().statementTimeout()));
@@ -249,7 +256,8 @@ public final class ChangeRun {
                 view.printLine(deadline.describe(change.timing().runTimeLimit()));
                 monitor.stopAfterTimeLimit(deadline.timeLeft());
             }
-            RunContext run = new RunContext(sessions, throttler, view, stop, isPostgres(), !output.isQuiet());
+            RunContext run = new RunContext(
+                    sessions, throttler, view, tracker, stop, isPostgres(), !output.isQuiet(), log.hasProgressLine());
             if (dryRunRows != null) {
                 dryRunJobs(run);
                 return;
@@ -306,7 +314,7 @@ public final class ChangeRun {
         try {
             list = JobList.validateScript(change, run, output.command());
         } catch (InterruptedException stopped) {
-            view.printStoppedSummary(describeEffectOfRerun(RestartBehavior.RESUMES, "The"));
+            view.printStoppedSummary(tracker.status(), describeEffectOfRerun(RestartBehavior.RESUMES, "The"));
             return;
         } catch (SQLException | IllegalArgumentException | IllegalStateException failed) {
             if (printSummaryAfterFailure(failed, RestartBehavior.RESUMES)) {
@@ -323,7 +331,7 @@ public final class ChangeRun {
                 runner.runToEnd();
             } catch (InterruptedException stopped) {
                 reportLockedRows(runner);
-                view.printStoppedSummary(describeEffectOfRerun(runner.restartBehavior(), "The"));
+                view.printStoppedSummary(tracker.status(), describeEffectOfRerun(runner.restartBehavior(), "The"));
                 return;
             } catch (SQLException | IllegalArgumentException | IllegalStateException failed) {
                 reportLockedRows(runner);
@@ -337,9 +345,9 @@ public final class ChangeRun {
             if (keptRows > 0) {
                 throw reportSkippedRows(list, runner);
             }
-            view.printNoteOnFreedSpace(isPostgres());
+            view.printNoteOnFreedSpace(tracker.status(), isPostgres());
             leftovers.printVacuumCommand();
-            view.printFinishedSummary();
+            view.printFinishedSummary(tracker.status());
             isFinished = true;
             status.reportFinishedRun();
             runFinalStatements(list, run, leftovers);
@@ -375,13 +383,14 @@ public final class ChangeRun {
     /** Prints the summary of a run that has ended with an exception. Returns true if the requested stop has caused it. */
     private boolean printSummaryAfterFailure(Exception failed, RestartBehavior restart) {
         if (isCausedByStop(failed)) {
-            view.printStoppedSummary(describeEffectOfRerun(restart, "The"));
+            view.printStoppedSummary(tracker.status(), describeEffectOfRerun(restart, "The"));
             return true;
         }
         // Advise repeating the command only after an SQL error. The other exceptions carry their own advice.
-        boolean isFixable = failed instanceof SQLException && view.hasChangedRows();
-        if (view.hasChangedRows() || !(failed instanceof IllegalArgumentException)) {
-            view.printStoppedSummary(isFixable ? describeEffectOfRerun(restart, "When that is fixed, the") : "");
+        boolean isFixable = failed instanceof SQLException && tracker.status().hasChangedRows();
+        if (tracker.status().hasChangedRows() || !(failed instanceof IllegalArgumentException)) {
+            view.printStoppedSummary(
+                    tracker.status(), isFixable ? describeEffectOfRerun(restart, "When that is fixed, the") : "");
         }
         return false;
     }
@@ -395,6 +404,7 @@ public final class ChangeRun {
         }
         boolean startsAnew = runner.mayStartAnew();
         view.printStoppedSummary(
+                tracker.status(),
                 startsAnew
                         ? "The same command would start a new job."
                         : "The same command changes no row again. With another --name, it would start over.");

@@ -7,6 +7,8 @@ import dev.freno.change.RowRateLimit;
 import dev.freno.change.TableShare;
 import dev.freno.change.dryrun.DryRunResult;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.change.status.ProgressPrinter;
+import dev.freno.cli.change.status.RowTotals;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -7,6 +7,8 @@ import dev.freno.change.dryrun.DryRunResult;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
+import dev.freno.cli.change.status.DiskSpaceNotes;
+import dev.freno.cli.change.status.RowTotals;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -66,7 +68,7 @@ final class JobLeftovers {
             noteLargeTables(job);
         } else {
             warn(job, chunk.tables());
-            wal.estimateFromProgress(job, run.view().completedFraction());
+            wal.estimateFromProgress(job, run.tracker().status().currentJob().shareForExtrapolation());
         }
         if (vacuums) {
             vacuumGrownTables(job, rowsOfChunk, chunk.isLast());

@@ -4,8 +4,8 @@ import dev.freno.change.ChangeJob;
 import dev.freno.change.RowRateLimit;
 import dev.freno.change.StepResult;
 import dev.freno.change.session.TransactionRunner;
-import dev.freno.cli.change.Slowdowns.Cause;
 import dev.freno.cli.change.pace.SpeedController;
+import dev.freno.cli.change.status.Slowdowns.Cause;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +121,7 @@ final class JobPacer {
                 load.sampleDuringPause(sampledSession, System.nanoTime() - chunkEndNanos);
             }
             long toNanos = System.nanoTime();
-            run.view().onSlowedDown(cause, Duration.ofNanos(toNanos - fromNanos));
+            run.tracker().onSlowedDown(cause, Duration.ofNanos(toNanos - fromNanos));
             fromNanos = toNanos;
         }
     }

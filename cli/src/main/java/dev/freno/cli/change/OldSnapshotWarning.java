@@ -1,6 +1,7 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
+import dev.freno.cli.change.status.ProgressPrinter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
+import dev.freno.cli.change.status.ProgressPrinter;
 import dev.freno.cli.terminal.DisplayFormat;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,8 @@ package dev.freno.cli.change;
 
 import dev.freno.change.RetryPolicy;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.change.status.ProgressPrinter;
+import dev.freno.cli.change.status.RunTracker;
 import dev.freno.client.Throttler;
 import java.sql.SQLException;
 
@@ -10,14 +12,17 @@ import java.sql.SQLException;
  *
  * @param countsRows whether matching rows are counted; false with {@code --quiet}, where a count would only burden the
  *     server
+ * @param isWatchedByPerson whether the output goes to a terminal, and not to a pipe or a log file
  */
 record RunContext(
         JobSessions sessions,
         Throttler throttler,
         ProgressPrinter view,
+        RunTracker tracker,
         StopSwitch stop,
         boolean isPostgres,
-        boolean countsRows) {
+        boolean countsRows,
+        boolean isWatchedByPerson) {
 
     /**
      * Waits before a failed statement is retried.
@@ -38,7 +43,7 @@ record RunContext(
 
     void warnAboutTableBloat() {
         if (isPostgres) {
-            view.warnAboutTableBloat();
+            view.warnAboutTableBloat(tracker.status());
         }
     }
 }

@@ -1,5 +1,11 @@
 package dev.freno.cli.change;
 
+import dev.freno.change.sql.Sql;
+import dev.freno.cli.change.status.ProgressPrinter;
+import dev.freno.cli.change.status.RunStatus;
+import dev.freno.cli.change.status.RunTracker;
+import dev.freno.cli.change.status.StopCause;
+import dev.freno.cli.change.status.WaitReasons;
 import dev.freno.cli.login.Database;
 import dev.freno.client.Answer;
 import dev.freno.core.reading.HostReading;
@@ -34,6 +40,10 @@ final class RunMonitor implements AutoCloseable {
     /** After the job has waited this long without a diagnosis, freno prints where to look for the cause. */
     private static final Duration LONG_HOLD = Duration.ofSeconds(30);
 
+    private static final String WAITING_COMMIT_QUERY =
+            "SELECT current_setting('synchronous_standby_names') FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+                    + " AND usename = session_user AND datname = current_database() LIMIT 1";
+
     /**
      * The size of the timer pool: one thread each for reviewing servers and polling commits, which can block on a
      * server, and a third so that the time limit is never late.
@@ -43,15 +53,19 @@ final class RunMonitor implements AutoCloseable {
     private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(
             THREADS, Thread.ofPlatform().daemon().name("freno-monitor").factory());
     private final ProgressPrinter view;
+    private final RunTracker tracker;
     private final StopSwitch stop;
     private volatile @Nullable String switchoverError;
     private volatile @Nullable WatchedDatabase followed;
     private String lastCommitWait = "";
 
-    RunMonitor(ProgressPrinter view, StopSwitch stop) {
+    private long chunksAtLastCommitPoll = -1;
+
+    RunMonitor(ProgressPrinter view, RunTracker tracker, StopSwitch stop) {
+        this.tracker = tracker;
         this.view = view;
         this.stop = stop;
-        scheduleRepeating(REDRAW, view::refreshProgress);
+        scheduleRepeating(REDRAW, tracker::refreshProgress);
     }
 
     private void scheduleRepeating(Duration interval, Runnable task) {
@@ -59,8 +73,7 @@ final class RunMonitor implements AutoCloseable {
     }
 
     void stopAfterTimeLimit(Duration limit) {
-        var _ = timers.schedule(
-                () -> stop.requestStop(StopSwitch.StopCause.DEADLINE), limit.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = timers.schedule(() -> stop.requestStop(StopCause.DEADLINE), limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -69,7 +82,7 @@ final class RunMonitor implements AutoCloseable {
      */
     void refreshLagWhileThrottled(Runnable check) {
         scheduleRepeating(CHECK_WHILE_HELD, () -> {
-            if (view.isThrottled()) {
+            if (tracker.status().refusal() != null) {
                 check.run();
             }
         });
@@ -79,7 +92,7 @@ final class RunMonitor implements AutoCloseable {
     void explainHolds(Supplier<StoreReport> report) {
         Set<String> explained = new HashSet<>();
         scheduleRepeating(CHECK_WHILE_HELD, () -> {
-            Answer refusal = view.lastRefusalIfThrottledLong(SHORT_HOLD);
+            Answer refusal = tracker.status().refusalLasting(SHORT_HOLD);
             if (refusal == null) {
                 return;
             }
@@ -89,7 +102,7 @@ final class RunMonitor implements AutoCloseable {
                 if (explained.add(host + " " + diagnosis.cause())) {
                     view.printLine(WaitReasons.describeProblem(refusal, diagnosis.cause(), diagnosis.text()));
                 }
-            } else if (view.lastRefusalIfThrottledLong(LONG_HOLD) != null) {
+            } else if (tracker.status().refusalLasting(LONG_HOLD) != null) {
                 WaitReasons.suggestCheckingStandby(refusal).ifPresent(view::printLineOnce);
             }
         });
@@ -115,7 +128,7 @@ final class RunMonitor implements AutoCloseable {
     /** Prints a line if the job waits long, such as the command that asks a freno service for the cause. */
     void printAfterLongHold(String line) {
         scheduleRepeating(CHECK_WHILE_HELD, () -> {
-            if (view.lastRefusalIfThrottledLong(LONG_HOLD) != null) {
+            if (tracker.status().refusalLasting(LONG_HOLD) != null) {
                 view.printLineOnce(line);
             }
         });
@@ -139,7 +152,7 @@ final class RunMonitor implements AutoCloseable {
             @Override
             public void onGivenUp(String error) {
                 switchoverError = error;
-                stop.requestStop(StopSwitch.StopCause.ERROR);
+                stop.requestStop(StopCause.ERROR);
             }
         };
         scheduleRepeating(REVIEW_SERVERS, () -> database.reviewServers(listener));
@@ -158,11 +171,14 @@ final class RunMonitor implements AutoCloseable {
     /** Prints a message if a commit waits for a synchronous PostgreSQL standby, which would look like a hanging job. */
     void reportSyncStandbyWaits(Database database) {
         scheduleRepeating(POLL_COMMIT, () -> {
-            if (view.isThrottled() || !view.isStalled()) {
+            RunStatus status = tracker.status();
+            boolean isStalled = status.chunks() == chunksAtLastCommitPoll;
+            chunksAtLastCommitPoll = status.chunks();
+            if (status.refusal() != null || !isStalled) {
                 return;
             }
             try (Connection other = database.connect()) {
-                String wait = WaitReasons.describeSyncStandbyWait(other);
+                String wait = describeSyncStandbyWait(other);
                 if (!wait.isEmpty() && !wait.equals(lastCommitWait)) {
                     view.printLine(wait);
                 }
@@ -172,6 +188,14 @@ final class RunMonitor implements AutoCloseable {
                 // the error.
             }
         });
+    }
+
+    /** Returns a message if a commit of this account waits for a synchronous PostgreSQL standby; otherwise empty. */
+    static String describeSyncStandbyWait(Connection other) throws SQLException {
+        String standbys = Sql.queryString(other, WAITING_COMMIT_QUERY);
+        return standbys.isEmpty()
+                ? ""
+                : "the commit waits for a synchronous standby: synchronous_standby_names is '" + standbys + "'";
     }
 
     @Override

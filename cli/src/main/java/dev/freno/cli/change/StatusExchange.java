@@ -4,11 +4,10 @@ import dev.freno.change.checkpoint.JobRegistry;
 import dev.freno.change.checkpoint.JobStatus;
 import dev.freno.change.checkpoint.JobStatus.State;
 import dev.freno.change.checkpoint.StopRequest;
-import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.change.status.StopCause;
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.terminal.DisplayFormat;
-import dev.freno.client.Answer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,12 +26,6 @@ final class StatusExchange {
     /** The status is written this often, as a sign of life. */
     private static final long WRITE_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** A wait is reported once it has lasted this long. */
-    private static final Duration REPORTED_HOLD = Duration.ofSeconds(1);
-
-    /** After a single lock timeout, a job usually goes on with other rows. */
-    private static final int REPORTED_LOCK_TIMEOUTS = 2;
-
     private final JobIdentity job;
     private final String account;
     private final String host = JobIdentity.localHostName();
@@ -41,7 +34,7 @@ final class StatusExchange {
 
     private volatile @Nullable JobRegistry registry;
     private final AtomicInteger plannedJobs = new AtomicInteger();
-    private final AtomicInteger lockTimeoutsInARow = new AtomicInteger();
+
     private int plannedJobsAtTableSearch = -1;
     private volatile String statements = "";
     private volatile String checkpoint = "";
@@ -77,14 +70,6 @@ final class StatusExchange {
         plannedJobs.incrementAndGet();
     }
 
-    void onLockTimeout() {
-        lockTimeoutsInARow.incrementAndGet();
-    }
-
-    void onChunkCommitted() {
-        lockTimeoutsInARow.set(0);
-    }
-
     boolean hasTable() {
         return registry != null;
     }
@@ -99,15 +84,14 @@ final class StatusExchange {
             }
             JobRegistry table = registry;
             if (table == null) {
-                // A job without the table is stopped by ending its session, which only a query reveals.
-                Sql.execute(open, "SELECT 1");
+                JobRegistry.requireLiveSession(open);
                 return null;
             }
             return readUnlessDenied(table, open);
         });
         if (request != null && stoppedBy.isEmpty()) {
             stoppedBy = request.by().isBlank() ? "somebody" : request.by();
-            run.stop().requestStopFromOutside(StopSwitch.StopCause.STOP_REQUEST, explainStop(request));
+            run.stop().requestStopFromOutside(StopCause.STOP_REQUEST, explainStop(request));
         }
     }
 
@@ -138,10 +122,7 @@ final class StatusExchange {
 
     /** Writes the status of the running job if its state has changed, or if the last one is some seconds old. */
     void writeStatusIfDue(Connection connection) throws SQLException {
-        Answer refusal = run.view().lastRefusalIfThrottledLong(REPORTED_HOLD);
-        String obstacle = refusal != null
-                ? WaitReasons.nameObstacle(refusal)
-                : lockTimeoutsInARow.get() >= REPORTED_LOCK_TIMEOUTS ? "a lock" : "";
+        String obstacle = run.tracker().status().obstacle();
         State state = obstacle.isEmpty() ? State.RUNNING : State.WAITING;
         JobStatus before = written;
         long nowNanos = System.nanoTime();
@@ -176,12 +157,8 @@ final class StatusExchange {
         return written != null && mayWrite && !isHeldForSwitchover.getAsBoolean();
     }
 
-    /** Writes why the run has ended early, or removes the status of a finished run. */
+    /** Writes the result of a finished run, or why the run has ended early. */
     void writeEnd(Connection connection, boolean isFinished) throws SQLException {
-        JobRegistry table = registry;
-        if (table == null || (isFinished && removeStatus(table, connection))) {
-            return;
-        }
         String cause =
                 switch (run.stop().stopCause()) {
                     case DEADLINE -> "by its time limit";
@@ -193,33 +170,25 @@ final class StatusExchange {
                 };
         State state = isFinished ? State.FINISHED : cause.isEmpty() ? State.FAILED : State.STOPPED;
         write(connection, buildStatus(state, cause, Duration.ZERO));
+        JobRegistry table = registry;
+        if (isFinished && table != null) {
+            removeOldRows(table, connection);
+        }
     }
 
-    /** Returns false if the account may not delete. */
-    private boolean removeStatus(JobRegistry table, Connection connection) throws SQLException {
+    private static void removeOldRows(JobRegistry table, Connection connection) {
         try {
-            return JobRegistry.inTransaction(connection, open -> {
-                table.removeFinishedJob(open, job.id());
+            JobRegistry.inTransaction(connection, open -> {
+                table.removeOldRows(open);
                 return true;
             });
         } catch (SQLException failed) {
-            if (SqlFailure.of(failed).kind() != SqlFailure.Kind.FINAL) {
-                throw failed;
-            }
-            return false;
+            // The account may lack DELETE. The next job that finishes tries again.
         }
     }
 
     private JobStatus buildStatus(State state, String detail, Duration timeInState) {
-        return new JobStatus(
-                state,
-                detail,
-                timeInState.toSeconds(),
-                run.view().percentOfCurrentJob(),
-                run.view().changedRowsOfAllRuns(),
-                account,
-                host,
-                checkpoint);
+        return run.tracker().status().toJobStatus(state, detail, timeInState, account, host, checkpoint);
     }
 
     private void write(Connection connection, JobStatus status) throws SQLException {

@@ -94,15 +94,7 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         dueNanos = System.nanoTime();
     }
 
-    void onLockTimeout() {
-        exchange.onLockTimeout();
-    }
-
-    void onChunkCommitted() {
-        exchange.onChunkCommitted();
-    }
-
-    /** Removes the run from the list of jobs, and ends the polling. */
+    /** Stores the run's result, and ends the polling. */
     void reportFinishedRun() {
         isFinished = true;
         close();

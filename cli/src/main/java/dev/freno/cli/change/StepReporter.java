@@ -5,6 +5,9 @@ import dev.freno.change.ChangeRunner;
 import dev.freno.change.StepResult;
 import dev.freno.change.TableShare;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.change.status.ProgressPrinter;
+import dev.freno.cli.change.status.RemainingRowsEstimator;
+import dev.freno.cli.change.status.RunTracker;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +17,12 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private final JobList jobs;
     private final RunContext run;
     private final ProgressPrinter view;
+    private final RunTracker tracker;
     private final JobPacer pacer;
     private final StatusPoller status;
     private final JobLeftovers leftovers;
     private @Nullable BackgroundRowCounter count;
+    private @Nullable RemainingRowsEstimator estimator;
     private boolean needsCount;
 
     /** Whether the job's share of its table is shown. After earlier runs, that share would be misleading. */
@@ -32,6 +37,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
         this.jobs = jobs;
         this.run = run;
         this.view = run.view();
+        this.tracker = run.tracker();
         this.pacer = new JobPacer(jobs.currentWork(), run);
     }
 
@@ -41,11 +47,12 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
         ChangeSettings change = jobs.currentWork();
         switch (step) {
             case StepResult.JobReady ready -> {
-                view.onJobStarted(change.table(), change.pastTenseVerb(), ready);
+                tracker.onJobStarted(change.table(), change.pastTenseVerb(), ready);
                 status.onJobReady(job, jobs.describePlace());
                 needsCount = run.countsRows();
+                estimator = needsCount ? null : new RemainingRowsEstimator(job::estimateRemainingRows, tracker);
                 needsShare = run.countsRows() && ready.changed() == 0;
-                mayNeedCtrlC = needsShare && view.isWatchedByPerson() && job.deletesWithoutCopy();
+                mayNeedCtrlC = needsShare && run.isWatchedByPerson() && job.deletesWithoutCopy();
             }
             case StepResult.MatchingRowsFound found -> onMatchingRowsFound(job, found);
             case StepResult.ChunkDone done -> onChunkDone(job, change, done);
@@ -57,13 +64,14 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private void onMatchingRowsFound(ChangeJob job, StepResult.MatchingRowsFound found)
             throws SQLException, InterruptedException {
         needsCount = false;
-        TableShare share = needsShare && view.changedRows() == 0
-                ? job.measureShare(found.rows())
-                : TableShare.ofUnknownTable(found.rows());
+        estimator = null;
+        long changed = tracker.status().currentJob().rowsChangedInThisRun();
+        TableShare share =
+                needsShare && changed == 0 ? job.measureShare(found.rows()) : TableShare.ofUnknownTable(found.rows());
         String keyList = found.reason().isEmpty()
                 ? ""
                 : ". freno collects their keys first, in a key list, since " + found.reason();
-        view.onRowsCounted(found.rows(), view.changedRows(), ShareOfTable.describe(share) + keyList);
+        tracker.onRowsCounted(found.rows(), changed, ShareOfTable.describe(share) + keyList);
         leaveTimeForCtrlC(share);
     }
 
@@ -78,9 +86,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private void onChunkDone(ChangeJob job, ChangeSettings change, StepResult.ChunkDone done)
             throws SQLException, InterruptedException {
         run.sessions().onChunkSucceeded();
-        status.onChunkCommitted();
-        view.onChunkCommitted(done);
-        view.onKeysTouched(job.describeTouchedKeys());
+        tracker.onChunkCommitted(done, job.describeTouchedKeys());
         if (!change.timing().vacuums()) {
             run.warnAboutTableBloat();
         }
@@ -91,10 +97,13 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
             close();
             return;
         }
+        if (estimator != null) {
+            estimator.estimateIfDue();
+        }
         if (needsCount) {
             needsCount = false;
             BackgroundRowCounter started =
-                    new BackgroundRowCounter(job, view, run.sessions().statementCanceller(), needsShare);
+                    new BackgroundRowCounter(job, tracker, run.sessions().statementCanceller(), needsShare);
             count = started;
             run.throttler().endTurn();
             started.start();
@@ -115,9 +124,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
         run.throttler().endTurn();
         run.sessions().onChunkFailed(failure);
         if (failure.isLockTimeout()) {
-            status.onLockTimeout();
-            view.onSlowedDown(
-                    Slowdowns.Cause.LOCKS, run.sessions().lockTimeout().plus(pause));
+            tracker.onLockTimeout(run.sessions().lockTimeout().plus(pause));
         }
         run.stop().runInterruptibly(() -> {
             if (isWarningDue) {

@@ -1,5 +1,6 @@
 package dev.freno.cli.change;
 
+import dev.freno.cli.change.status.StopCause;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -14,21 +15,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 final class StopSwitch {
-    /** Why a run ended before all its rows were changed. */
-    enum StopCause {
-        /** The time limit of {@code --until} or {@code --run-time} was reached. */
-        DEADLINE,
-        /** The user pressed Ctrl-C, or the process received SIGTERM or SIGHUP. */
-        SIGNAL,
-        /** Somebody ran {@code freno jobs stop}, during this run or before it. */
-        STOP_REQUEST,
-        /** An administrator ended the job's session, with {@code KILL} or {@code pg_terminate_backend}. */
-        KILLED_SESSION,
-        /** The job has finished, but had to leave some of the matching rows unchanged. */
-        KEPT_ROWS,
-        /** freno rejected the job's statement, or the job failed with an error. */
-        ERROR
-    }
 
     /** A blocking action that is safe to interrupt, because no SQL statement of the job runs meanwhile. */
     interface BlockingAction {

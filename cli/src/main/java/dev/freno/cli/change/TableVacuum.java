@@ -4,6 +4,7 @@ import dev.freno.change.ChangeJob;
 import dev.freno.change.RetryPolicy;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.change.status.Slowdowns;
 import dev.freno.cli.terminal.DisplayFormat;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -156,7 +157,7 @@ final class TableVacuum {
                                 + SqlFailure.of(failed).message());
                 return;
             } finally {
-                run.view().onSlowedDown(Slowdowns.Cause.VACUUM, Duration.ofNanos(System.nanoTime() - startNanos));
+                run.tracker().onSlowedDown(Slowdowns.Cause.VACUUM, Duration.ofNanos(System.nanoTime() - startNanos));
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.freno.cli.change;
 
+import dev.freno.cli.change.status.RowTotals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

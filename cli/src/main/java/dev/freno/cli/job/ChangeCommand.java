@@ -210,7 +210,7 @@ public final class ChangeCommand extends FrenoCommand {
             names = "--app",
             paramLabel = "APP",
             defaultValue = "change",
-            description = "With --freno: the job's app name (default: ${DEFAULT-VALUE}).")
+            description = "With --freno: the job's app name (default: change:ID).")
     private String app = "change";
 
     @Parameters(

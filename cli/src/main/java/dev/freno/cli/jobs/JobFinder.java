@@ -30,7 +30,7 @@ final class JobFinder {
         this.now = now;
     }
 
-    /** Returns the jobs that have not finished, the running ones first. */
+    /** Returns the jobs, the running ones first and the finished ones last. */
     static List<ListedJob> findJobs(Connection connection, List<JobRegistry> tables)
             throws SQLException, InterruptedException {
         List<JobSession> sessions = JobSession.findAll(connection);
@@ -53,12 +53,14 @@ final class JobFinder {
         stops.putAll(stopsOfTable);
         Set<String> describedCheckpoints = new HashSet<>();
         for (SavedStatus saved : table.readStatuses(connection)) {
-            describedCheckpoints.add(saved.status().checkpoint());
+            if (saved.status().state() != JobStatus.State.FINISHED) {
+                describedCheckpoints.add(saved.status().checkpoint());
+            }
             boolean hasSession = sessions.containsKey(saved.id());
             // A later run of the same job can have an account that may not write the status.
             boolean isOfEarlierRun =
                     hasSession && !saved.status().isActive() && saved.age().compareTo(ListedJob.SILENCE) > 0;
-            if (saved.status().state() != JobStatus.State.FINISHED && !isOfEarlierRun) {
+            if (!isOfEarlierRun) {
                 found.add(ListedJob.ofStatus(saved, hasSession, stopsOfTable.get(saved.id()), now));
             }
         }

@@ -8,6 +8,7 @@ import dev.freno.server.net.JsonWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
@@ -20,6 +21,9 @@ final class JobListPrinter {
     /** The table is used if it leaves this many columns for the statements. */
     private static final int LEAST_STATEMENT_COLUMNS = 40;
 
+    /** More finished jobs would push the running ones off the screen. */
+    private static final int MOST_FINISHED_JOBS = 10;
+
     private static final int MOST_STATEMENT_LINES = 3;
     private static final String INDENT = " ".repeat(8);
     private static final String NONE = "-";
@@ -28,6 +32,21 @@ final class JobListPrinter {
 
     /** @param columns the terminal's width; {@link Integer#MAX_VALUE} for a pipe, which gets the whole statements */
     static List<String> formatLines(List<ListedJob> jobs, int columns, Instant now) {
+        List<ListedJob> omitted = jobs.stream()
+                .filter(job -> job.isFinished() && job.stop() == null)
+                .sorted(Comparator.comparing(ListedJob::since).reversed())
+                .skip(MOST_FINISHED_JOBS)
+                .toList();
+        List<ListedJob> shown =
+                jobs.stream().filter(job -> !omitted.contains(job)).toList();
+        List<String> lines = new ArrayList<>(formatJobs(shown, columns, now));
+        if (!omitted.isEmpty()) {
+            lines.add("--json also lists " + omitted.size() + " more that finished earlier.");
+        }
+        return lines;
+    }
+
+    private static List<String> formatJobs(List<ListedJob> jobs, int columns, Instant now) {
         int statementColumns =
                 columns - 1 - buildTable(jobs, _ -> "", now).getFirst().indexOf("STATEMENT");
         if (statementColumns >= LEAST_STATEMENT_COLUMNS) {
@@ -40,7 +59,8 @@ final class JobListPrinter {
             List<String> text = new ArrayList<>(wrap(describeState(job, now), width, MOST_STATEMENT_LINES));
             String facts = Stream.of(
                             job.percent() < 0 ? "" : job.percent() + " % done",
-                            job.changedRows() < 0 ? "" : formatRows(job) + " changed",
+                            job.changedRows() < 0 ? "" : formatRows(job.changedRows()) + " changed",
+                            job.remainingRows() <= 0 ? "" : "about " + formatRows(job.remainingRows()) + " left",
                             job.account().isEmpty() ? "" : "by " + describeOwner(job))
                     .filter(fact -> !fact.isEmpty())
                     .collect(Collectors.joining(", "));
@@ -54,13 +74,14 @@ final class JobListPrinter {
     }
 
     private static List<String> buildTable(List<ListedJob> jobs, UnaryOperator<String> shorten, Instant now) {
-        Table table = new Table("ID", "STATE", "DONE", "CHANGED", "BY", "STATEMENT");
+        Table table = new Table("ID", "STATE", "DONE", "CHANGED", "LEFT", "BY", "STATEMENT");
         for (ListedJob job : jobs) {
             table.addRow(
                     orNone(job.id()),
                     describeState(job, now),
                     job.percent() < 0 ? NONE : job.percent() + " %",
-                    job.changedRows() < 0 ? NONE : formatRows(job),
+                    formatRows(job.changedRows()),
+                    formatRows(job.remainingRows()),
                     orNone(describeOwner(job)),
                     shorten.apply(orNone(job.statement())));
         }
@@ -71,8 +92,8 @@ final class JobListPrinter {
         return text.isEmpty() ? NONE : text;
     }
 
-    private static String formatRows(ListedJob job) {
-        return String.format(Locale.ROOT, "%,d", job.changedRows());
+    private static String formatRows(long rows) {
+        return rows < 0 ? NONE : String.format(Locale.ROOT, "%,d", rows);
     }
 
     private static String describeOwner(ListedJob job) {
@@ -90,6 +111,7 @@ final class JobListPrinter {
                     case DIED -> "died at " + since;
                     case FAILED -> "failed at " + since;
                     case STOPPED -> "stopped at " + since + detail;
+                    case FINISHED -> "finished at " + since + detail;
                     case IDLE -> "last chunk at " + since;
                     case UNKNOWN -> "unknown to this release";
                 };
@@ -126,9 +148,20 @@ final class JobListPrinter {
         return lines;
     }
 
-    /** Returns one line of JSON, with a final line break. */
+    /** Returns one line of JSON, with a final line break. Finished jobs are apart, so that a script can wait until {@code Jobs} is empty. */
     static String formatJson(List<ListedJob> jobs, Instant now) {
-        JsonWriter json = JsonWriter.startObjectWithoutHtmlEscapes().openArray("Jobs");
+        JsonWriter json = JsonWriter.startObjectWithoutHtmlEscapes();
+        putJobs(json, "Jobs", jobs.stream().filter(job -> !job.isFinished()).toList(), now);
+        putJobs(
+                json,
+                "FinishedJobs",
+                jobs.stream().filter(ListedJob::isFinished).toList(),
+                now);
+        return json.finish().toString();
+    }
+
+    private static void putJobs(JsonWriter json, String field, List<ListedJob> jobs, Instant now) {
+        json.openArray(field);
         for (ListedJob job : jobs) {
             StopRequest stop = job.stop();
             json.openObject()
@@ -138,6 +171,7 @@ final class JobListPrinter {
                     .put("Since", formatInstant(job.since()))
                     .put("Percent", job.percent() < 0 ? null : job.percent())
                     .put("ChangedRows", job.changedRows() < 0 ? null : job.changedRows())
+                    .put("RemainingRows", job.remainingRows() < 0 ? null : job.remainingRows())
                     .put("Account", orNull(job.account()))
                     .put("Host", orNull(job.host()))
                     .put("Statement", orNull(job.statement()))
@@ -145,7 +179,7 @@ final class JobListPrinter {
                     .put("StopEnds", stop == null ? null : formatInstant(stop.end(now)))
                     .closeObject();
         }
-        return json.closeArray().finish().toString();
+        json.closeArray();
     }
 
     private static @Nullable String orNull(String text) {

@@ -48,7 +48,7 @@ public final class JobsCommand extends FrenoCommand {
                 printToStdout(
                         tables.isEmpty()
                                 ? "This account sees no session of a job, and no table freno_jobs."
-                                : "No job is running, and none has ended early.");
+                                : "No job is running, and none has ended lately.");
             } else {
                 Terminal terminal = Terminal.forStandardOutput(false, System.getenv());
                 int columns = terminal.isInteractive() ? terminal.windowSize().columns() : Integer.MAX_VALUE;

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param since when the state began; null if that is unknown
  * @param percent negative if it is unknown
  * @param changedRows negative if the number is unknown
+ * @param remainingRows an estimate; negative if there is none
  * @param stop the stop request that is in force; null if there is none
  */
 record ListedJob(
@@ -25,6 +26,7 @@ record ListedJob(
         @Nullable Instant since,
         int percent,
         long changedRows,
+        long remainingRows,
         String account,
         String host,
         String statement,
@@ -43,7 +45,12 @@ record ListedJob(
         STOPPED,
         /** A checkpoint without a status does not show whether its job waits, was stopped or has died. */
         IDLE,
-        UNKNOWN
+        UNKNOWN,
+        FINISHED
+    }
+
+    boolean isFinished() {
+        return state == State.FINISHED;
     }
 
     static boolean isAlive(SavedStatus saved) {
@@ -59,7 +66,8 @@ record ListedJob(
                     case WAITING -> State.WAITING;
                     case STOPPED -> State.STOPPED;
                     case FAILED -> State.FAILED;
-                    case FINISHED, UNKNOWN -> State.UNKNOWN;
+                    case FINISHED -> State.FINISHED;
+                    case UNKNOWN -> State.UNKNOWN;
                 };
         return new ListedJob(
                 saved.id(),
@@ -68,6 +76,7 @@ record ListedJob(
                 now.minus(saved.age()).minusSeconds(isOverdue ? 0 : status.secondsInState()),
                 status.percent(),
                 status.changedRows(),
+                status.remainingRows(),
                 status.account(),
                 status.host(),
                 saved.statement(),
@@ -81,8 +90,9 @@ record ListedJob(
                 isRecent ? State.RUNNING : State.IDLE,
                 "",
                 isRecent ? null : now.minus(checkpoint.age()),
-                checkpoint.percent(),
+                -1,
                 checkpoint.changedRows(),
+                -1,
                 "",
                 "",
                 checkpoint.statement(),
@@ -97,6 +107,7 @@ record ListedJob(
                 null,
                 -1,
                 -1,
+                -1,
                 session.account(),
                 session.host(),
                 session.changesRows() ? session.query() : "",
@@ -105,6 +116,6 @@ record ListedJob(
 
     /** Describes a job of which only a stop request is left, because its status was removed after a week. */
     static ListedJob ofStopRequest(String id, StopRequest stop, Instant now) {
-        return new ListedJob(id, State.STOPPED, "by " + stop.by(), now.minus(stop.age()), -1, -1, "", "", "", stop);
+        return new ListedJob(id, State.STOPPED, "by " + stop.by(), now.minus(stop.age()), -1, -1, -1, "", "", "", stop);
     }
 }

@@ -450,7 +450,7 @@ class DatabaseIT {
         Database database = job(lab.primary().address(), "");
         try (Connection other = database.connect();
                 Connection session = database.connect()) {
-            assertThat(WaitReasons.describeSyncStandbyWait(other)).isEmpty();
+            assertThat(RunMonitor.describeSyncStandbyWait(other)).isEmpty();
             lab.primary().alterSystemSetting("synchronous_standby_names", "missing");
             // Commits wait for the missing standby only once the server has applied the setting, which takes a moment.
             AtomicBoolean isOver = new AtomicBoolean();
@@ -478,7 +478,7 @@ class DatabaseIT {
 
     private static String reason(Connection other) {
         try {
-            return WaitReasons.describeSyncStandbyWait(other);
+            return RunMonitor.describeSyncStandbyWait(other);
         } catch (SQLException lost) {
             throw new IllegalStateException(lost);
         }

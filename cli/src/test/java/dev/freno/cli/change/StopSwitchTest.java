@@ -3,6 +3,7 @@ package dev.freno.cli.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.freno.cli.change.status.StopCause;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -12,19 +13,19 @@ class StopSwitchTest {
     /** An interrupt would close a Unix socket in the middle of a commit. */
     @Test
     void stopRequestOutsideAWaitInterruptsNoThreadButEndsTheNextWait() {
-        stop.requestStop(StopSwitch.StopCause.DEADLINE);
-        stop.requestStop(StopSwitch.StopCause.SIGNAL);
+        stop.requestStop(StopCause.DEADLINE);
+        stop.requestStop(StopCause.SIGNAL);
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
         assertThatExceptionOfType(InterruptedException.class)
                 .isThrownBy(() -> stop.runInterruptibly(new CountDownLatch(1)::await));
-        assertThat(stop.stopCause()).isEqualTo(StopSwitch.StopCause.DEADLINE);
+        assertThat(stop.stopCause()).isEqualTo(StopCause.DEADLINE);
     }
 
     @Test
     void stopRequestEndsTheCurrentWait() {
         assertThatExceptionOfType(InterruptedException.class)
                 .isThrownBy(() -> stop.runInterruptibly(() -> {
-                    Thread.ofVirtual().start(() -> stop.requestStop(StopSwitch.StopCause.SIGNAL));
+                    Thread.ofVirtual().start(() -> stop.requestStop(StopCause.SIGNAL));
                     new CountDownLatch(1).await();
                 }));
     }
@@ -32,7 +33,7 @@ class StopSwitchTest {
     @Test
     void stopRequestAtTheEndOfAWaitLeavesTheInterruptFlagClear() {
         assertThatExceptionOfType(InterruptedException.class)
-                .isThrownBy(() -> stop.runInterruptibly(() -> stop.requestStop(StopSwitch.StopCause.SIGNAL)));
+                .isThrownBy(() -> stop.runInterruptibly(() -> stop.requestStop(StopCause.SIGNAL)));
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
     }
 }

@@ -253,7 +253,11 @@ public final class Answer {
         return verdict + (message().isEmpty() ? "" : ": " + describeReason());
     }
 
-    private String describeReason() {
+    /**
+     * Returns the {@link #message()} with its details for people, such as "App denied by the rule for all, maintenance". The
+     * wording can change.
+     */
+    public String describeReason() {
         String suggested = jsonTextField("SuggestedStore", "");
         return NO_SUCH_STORE.equals(jsonTextField("Reason", ""))
                 ? "there is no such store" + (suggested.isEmpty() ? "" : "; write " + suggested)

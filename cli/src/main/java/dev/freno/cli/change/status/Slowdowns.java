@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.change.status;
 
 import java.time.Duration;
 import java.util.EnumMap;
@@ -11,14 +11,14 @@ import java.util.stream.Stream;
  *
  * @param nearLimit what was close to its limit in the latest pause for {@link Cause#NEAR_LIMIT}, such as "the lag of db2"
  */
-record Slowdowns(Map<Cause, Duration> times, String nearLimit) {
+public record Slowdowns(Map<Cause, Duration> times, String nearLimit) {
     static final Slowdowns NONE = new Slowdowns(Map.of(), "");
 
     /** A summary leaves out the causes with less time than this. */
     private static final Duration SHOWN_TIME = Duration.ofMillis(100);
 
     /** Why a job pauses although it may write. */
-    enum Cause {
+    public enum Cause {
         LOAD("Load"),
         NEAR_LIMIT("NearLimit"),
         MAX_RATE("MaxRate"),
@@ -40,8 +40,8 @@ record Slowdowns(Map<Cause, Duration> times, String nearLimit) {
         return new Slowdowns(sums, nearLimit);
     }
 
-    Slowdowns plusNearLimit(String what, Duration time) {
-        return new Slowdowns(plus(Cause.NEAR_LIMIT, time).times, what);
+    Slowdowns withNearLimit(String what) {
+        return new Slowdowns(times, what);
     }
 
     Duration timeOf(Cause cause) {

@@ -1,14 +1,15 @@
-package dev.freno.cli.change;
+package dev.freno.cli.change.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.change.StepResult;
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
 import dev.freno.cli.GeneratedPage;
-import dev.freno.cli.change.StopSwitch.StopCause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,10 +30,14 @@ class JsonResultPageTest {
             | `Rows` | integer | the rows that this run has changed |
             | `RowsOfAllRuns` | integer | `Rows`, plus the rows that earlier, stopped runs of the same job have changed |
             | `KeptRows` | integer | the rows that freno left unchanged although they may match |
+            | `RemainingRows` | integer or `null` | an [estimate](jobs.md#the-rows-that-are-left) of the rows that the current statement has yet to change |
             | `Seconds` | number | the duration of this run |
             | `HeldSeconds` | number | how long the run waited for permission to write |
             | `SlowedSeconds` | number | how long the run paused although it was allowed to write |
-            | `HeldBy` | string or `null` | the reason of the longest wait for permission, in words |
+            | `HeldBy` | string or `null` | the `Cause` that held the run longest |
+            | `Holds` | array | the parts of `HeldSeconds`, the longest first: one object for each cause, with the next two fields |
+            | `Cause` | string | the cause in words, with its worst value |
+            | `CauseSeconds` | number | how long this cause held the run |
             | `SlowedBy` | object | the parts of `SlowedSeconds`, in the next six fields |
             | `Load` | number | pauses that gave way to the application on the primary |
             | `NearLimit` | number | waits for a turn, and pauses because the lag, retained WAL or `--max-busy` was close to its limit |
@@ -54,22 +59,28 @@ class JsonResultPageTest {
     }
 
     private static String printResult(StopCause cause) {
-        return new ChangeResult(
-                        cause,
-                        null,
-                        false,
-                        deletedOrders(600_000),
-                        deletedOrders(900_000),
-                        0,
-                        Duration.ofMillis(90_100),
-                        Duration.ofMillis(12_500),
-                        "db2 is 1.4 s behind",
-                        Slowdowns.NONE.plus(Slowdowns.Cause.LOAD, Duration.ofMillis(3_200)))
-                .toJson();
+        StepResult.JobReady start = new StepResult.JobReady(
+                "", "", 0, 300_000, false, false, deletedOrders(300_000), StepResult.RestartBehavior.RESUMES);
+        StepResult.ChunkDone chunk =
+                new StepResult.ChunkDone(1, 0, 0, 900_000, "", Duration.ZERO, false, deletedOrders(900_000), 0);
+        JobProgress job = new JobProgress("orders", start, chunk, null, "").withCount(850_000, 0, false);
+        Holds holds = new Holds(Map.of("", new Holds.Hold("db2 is 1.4 s behind", 1.4, Duration.ofMillis(12_500))));
+        RunStatus status = new RunStatus(
+                0,
+                Duration.ofMillis(90_100),
+                "deleted",
+                List.of(job),
+                RunStatus.Speed.UNKNOWN,
+                holds,
+                null,
+                Slowdowns.NONE.plus(Slowdowns.Cause.LOAD, Duration.ofMillis(3_200)),
+                "",
+                false);
+        return new ChangeResult(status, cause, null, null, 0).toJson();
     }
 
-    private static RowTotals deletedOrders(long rows) {
-        return new RowTotals(List.of(new TableRowCount("orders", Action.DELETED, rows)));
+    private static List<TableRowCount> deletedOrders(long rows) {
+        return List.of(new TableRowCount("orders", Action.DELETED, rows));
     }
 
     /** Returns the first group of each match. */

@@ -1,8 +1,9 @@
-package dev.freno.cli.change;
+package dev.freno.cli.change.status;
 
 import dev.freno.change.table.TableRowCount;
 import dev.freno.server.net.JsonWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -11,26 +12,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stoppedBy why the run ended early; null if the run is finished
  * @param error the message that the command prints; null unless the exit code is 1
- * @param thisRun the rows that this run changed; in a dry run, the rows that were changed and rolled back
- * @param allRuns the changed rows, including those of the earlier runs that this run has resumed
- * @param held how long the job waited because its checks were refused
- * @param heldBy the reason of the longest of those waits; null if there was none
- * @param slowed how long the job paused although it was allowed to write
+ * @param dryRunRows the rows that a dry run has changed and rolled back; null in a real run
  */
-record ChangeResult(
-        StopSwitch.@Nullable StopCause stoppedBy,
+public record ChangeResult(
+        RunStatus status,
+        @Nullable StopCause stoppedBy,
         @Nullable String error,
-        boolean isDryRun,
-        RowTotals thisRun,
-        RowTotals allRuns,
-        long keptRows,
-        Duration elapsed,
-        Duration held,
-        @Nullable String heldBy,
-        Slowdowns slowed) {
+        @Nullable RowTotals dryRunRows,
+        long keptRows) {
 
     /** Returns the result as one line of JSON, with a final line break. */
-    String toJson() {
+    public String toJson() {
+        RowTotals thisRun = dryRunRows == null ? status.rowsOfThisRun() : dryRunRows;
+        RowTotals allRuns = dryRunRows == null ? status.rowsOfAllRuns() : dryRunRows;
+        long remainingRows = stoppedBy == null && dryRunRows == null ? 0 : status.remainingRows();
+        List<Holds.Hold> holds = status.holds().longestFirst();
+        Slowdowns slowed = status.slowdowns();
         JsonWriter json = JsonWriter.startObjectWithoutHtmlEscapes()
                 .put("Finished", stoppedBy == null)
                 .put(
@@ -39,7 +36,7 @@ record ChangeResult(
                                 ? null
                                 : stoppedBy.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                 .put("Error", error)
-                .put("DryRun", isDryRun)
+                .put("DryRun", dryRunRows != null)
                 .openArray("Tables");
         for (TableRowCount count : allRuns.tables()) {
             json.openObject()
@@ -51,11 +48,19 @@ record ChangeResult(
         }
         json.closeArray()
                 .put("KeptRows", keptRows)
-                .put("Seconds", toSeconds(elapsed))
-                .put("HeldSeconds", toSeconds(held))
+                .put("RemainingRows", remainingRows < 0 ? null : remainingRows)
+                .put("Seconds", toSeconds(status.elapsed()))
+                .put("HeldSeconds", toSeconds(status.holds().total()))
                 .put("SlowedSeconds", toSeconds(slowed.total()))
-                .put("HeldBy", heldBy)
-                .openObject("SlowedBy");
+                .put("HeldBy", holds.isEmpty() ? null : holds.getFirst().description())
+                .openArray("Holds");
+        for (Holds.Hold hold : holds) {
+            json.openObject()
+                    .put("Cause", hold.description())
+                    .put("CauseSeconds", toSeconds(hold.time()))
+                    .closeObject();
+        }
+        json.closeArray().openObject("SlowedBy");
         for (Slowdowns.Cause cause : Slowdowns.Cause.values()) {
             json.put(cause.jsonField, toSeconds(slowed.timeOf(cause)));
         }

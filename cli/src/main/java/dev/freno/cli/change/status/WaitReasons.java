@@ -1,34 +1,23 @@
-package dev.freno.cli.change;
+package dev.freno.cli.change.status;
 
-import dev.freno.change.sql.Sql;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.client.Answer;
 import dev.freno.core.reading.KnownProblem;
-import java.sql.Connection;
-import java.sql.SQLException;
+import dev.freno.server.config.TextSanitizer;
 import java.util.Optional;
 
 /** Explains to the user why a job waits, in database terms such as "db2 is 3.1 s behind". */
-final class WaitReasons {
-    private static final String WAITING_COMMIT_QUERY =
-            "SELECT current_setting('synchronous_standby_names') FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
-                    + " AND usename = session_user AND datname = current_database() LIMIT 1";
+public final class WaitReasons {
+
+    private static final int DENIED_BY_RULE = 417;
 
     private WaitReasons() {}
-
-    /** Returns a message if a commit of this account waits for a synchronous PostgreSQL standby; otherwise empty. */
-    static String describeSyncStandbyWait(Connection other) throws SQLException {
-        String standbys = Sql.queryString(other, WAITING_COMMIT_QUERY);
-        return standbys.isEmpty()
-                ? ""
-                : "the commit waits for a synchronous standby: synchronous_standby_names is '" + standbys + "'";
-    }
 
     /**
      * Explains a diagnosed problem of the host that holds the job. Only an intended delay gets the advice to use {@code
      * --ignore}: a job that ignores a broken replica leaves that replica even further behind.
      */
-    static String describeProblem(Answer refusal, KnownProblem problem, String detail) {
+    public static String describeProblem(Answer refusal, KnownProblem problem, String detail) {
         String host = shortHostName(refusal);
         return host + ": " + problem.descriptionAsClause() + " (" + detail + "). "
                 + (problem == KnownProblem.DELAYED
@@ -40,7 +29,7 @@ final class WaitReasons {
      * Returns advice for a long wait for a PostgreSQL standby that only its primary reports; otherwise empty. The
      * primary cannot tell a delay on purpose from a standby that is slow or stuck.
      */
-    static Optional<String> suggestCheckingStandby(Answer refusal) {
+    public static Optional<String> suggestCheckingStandby(Answer refusal) {
         if (!refusal.reason().equals("THRESHOLD_EXCEEDED")
                 || !refusal.host().orElse("").startsWith("standby.")) {
             return Optional.empty();
@@ -73,8 +62,11 @@ final class WaitReasons {
     /** Names what a job waits for in a few words, such as "db2", for {@code freno jobs}. */
     static String nameObstacle(Answer refusal) {
         String host = shortHostName(refusal);
+        if (refusal.reason().equals(Answer.NO_ANSWER)) {
+            return "the freno service";
+        }
         if (refusal.reason().equals("APP_DENIED")) {
-            return "the end of a throttle";
+            return refusal.message().startsWith("Paused") ? "the end of a pause" : "the end of a throttle";
         }
         return switch (refusal.metric()) {
             case "load", "busy" -> "fewer active sessions";
@@ -83,12 +75,28 @@ final class WaitReasons {
         };
     }
 
-    static String describeRefusal(Answer refusal) {
+    /** Returns a key that is the same for all refusals with one cause, whatever their values are. */
+    static String identifyCause(Answer refusal) {
+        return switch (refusal.reason()) {
+            case "THRESHOLD_EXCEEDED", "THRESHOLD_AHEAD", "RECOVERING" ->
+                refusal.metric() + " " + refusal.host().orElse("");
+            case Answer.NO_ANSWER -> Answer.NO_ANSWER;
+            default -> describeRefusal(refusal);
+        };
+    }
+
+    public static String describeRefusal(Answer refusal) {
+        if (refusal.reason().equals(Answer.NO_ANSWER)) {
+            return "the freno service is unavailable: " + refusal.message();
+        }
+        if (refusal.status() == DENIED_BY_RULE) {
+            return TextSanitizer.sanitizeLine(refusal.describeReason());
+        }
         String host = shortHostName(refusal);
         if (host.equals("standbys")) {
             return "the account may not see how far the standbys are behind: GRANT pg_monitor to it";
         }
-        if (refusal.value().isEmpty() || !refusal.reason().equals("THRESHOLD_EXCEEDED")) {
+        if (host.isEmpty() || refusal.value().isEmpty() || !refusal.reason().equals("THRESHOLD_EXCEEDED")) {
             return refusal.message() + (host.isEmpty() ? "" : " (" + host + ")");
         }
         double value = refusal.value().getAsDouble();

@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.change.status;
 
 import dev.freno.cli.terminal.Terminal;
 import java.time.Instant;
@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Thread-safe.
  */
-final class RunLog {
+public final class RunLog {
     private static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT);
     private static final int MAX_BUFFERED_LINES = 100;
 
@@ -28,14 +28,14 @@ final class RunLog {
     private final Deque<String> bufferedLines = new ArrayDeque<>();
 
     /** Creates the log of one run, with a clock that returns epoch milliseconds. */
-    RunLog(Terminal terminal, boolean isQuiet, LongSupplier clock) {
+    public RunLog(Terminal terminal, boolean isQuiet, LongSupplier clock) {
         this.terminal = terminal;
         this.isQuiet = isQuiet;
         this.clock = clock;
     }
 
     /** Whether the output is a terminal with a progress line that is redrawn in place. False with {@code --quiet}. */
-    boolean hasProgressLine() {
+    public boolean hasProgressLine() {
         return terminal.isInteractive() && !isQuiet;
     }
 
@@ -79,7 +79,7 @@ final class RunLog {
     }
 
     /** Prints the lines that were buffered because of {@code --quiet}. */
-    synchronized void printBufferedLines() {
+    public synchronized void printBufferedLines() {
         bufferedLines.forEach(terminal::printLine);
         bufferedLines.clear();
     }

@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.change.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

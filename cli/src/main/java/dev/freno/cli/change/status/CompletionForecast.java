@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.change.status;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -62,7 +62,7 @@ final class CompletionForecast {
         Sample last = samples.getLast();
         Sample middle = samples.getFirst();
         for (Sample sample : samples) {
-            if (sample.worked().multipliedBy(2).compareTo(last.worked()) <= 0) {
+            if (2 * sample.worked().toNanos() <= last.worked().toNanos()) {
                 middle = sample;
             }
         }

@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.change.status;
 
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** The notes on what a large job does to the size of a table's files. A small job gets no such note. */
-final class DiskSpaceNotes {
+public final class DiskSpaceNotes {
     /** A job that changes this many rows of one table is large. */
-    static final long MANY_ROWS = 100_000;
+    public static final long MANY_ROWS = 100_000;
 
     private DiskSpaceNotes() {}
 

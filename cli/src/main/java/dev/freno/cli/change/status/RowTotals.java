@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.change.status;
 
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
@@ -14,18 +14,18 @@ import java.util.Locale;
  * @param areOfMoves whether all rows come from moves. A job that writes tombstones also inserts as many rows as it
  *     deletes, but keeps neither those rows nor their child rows
  */
-record RowTotals(List<TableRowCount> tables, boolean areOfMoves) {
-    static final RowTotals NONE = new RowTotals(List.of(), true);
+public record RowTotals(List<TableRowCount> tables, boolean areOfMoves) {
+    public static final RowTotals NONE = new RowTotals(List.of(), true);
 
-    RowTotals(List<TableRowCount> tables) {
+    public RowTotals(List<TableRowCount> tables) {
         this(tables, false);
     }
 
-    RowTotals plus(RowTotals other) {
+    public RowTotals plus(RowTotals other) {
         return new RowTotals(TableRowCount.sum(tables, other.tables), areOfMoves && other.areOfMoves);
     }
 
-    RowTotals minus(RowTotals other) {
+    public RowTotals minus(RowTotals other) {
         return plus(new RowTotals(
                 other.tables.stream()
                         .map(count -> count.withRowCount(-count.rows()))
@@ -41,8 +41,13 @@ record RowTotals(List<TableRowCount> tables, boolean areOfMoves) {
                 .sum();
     }
 
-    long totalRows() {
+    public long totalRows() {
         return tables.stream().mapToLong(TableRowCount::rows).sum();
+    }
+
+    /** Returns the total in which a moved row counts once. */
+    long distinctRows() {
+        return isArchiveMove() ? totalRows() / 2 : totalRows();
     }
 
     /** Whether the rows were copied to one table and deleted from another. */
@@ -76,7 +81,7 @@ record RowTotals(List<TableRowCount> tables, boolean areOfMoves) {
      * @param auxiliary the words before each verb, such as "would be "
      * @param withoutTables the verb to use while no table has a row count
      */
-    String describe(String auxiliary, String withoutTables) {
+    public String describe(String auxiliary, String withoutTables) {
         if (tables.size() <= 1) {
             return formatRows(totalRows()) + " " + auxiliary + pastTenseVerb(withoutTables);
         }
@@ -100,12 +105,12 @@ record RowTotals(List<TableRowCount> tables, boolean areOfMoves) {
     }
 
     /** Formats a number of rows, such as "1 row" or "1,200 rows". */
-    static String formatRows(long count) {
+    public static String formatRows(long count) {
         return formatNumber(count) + (count == 1 ? " row" : " rows");
     }
 
     /** Formats a number of matching rows, such as "1 row matches" or "1,200 rows match". */
-    static String formatMatchingRows(long count) {
+    public static String formatMatchingRows(long count) {
         return formatRows(count) + (count == 1 ? " matches" : " match");
     }
 
@@ -113,7 +118,7 @@ record RowTotals(List<TableRowCount> tables, boolean areOfMoves) {
      * Formats a count with thousands separators. {@code String.format} would load the JDK's locale data, which delays a
      * short job.
      */
-    static String formatNumber(long count) {
+    public static String formatNumber(long count) {
         return Long.toString(count).replaceAll("(?<=\\d)(?=(\\d{3})+$)", ",");
     }
 }

@@ -1,8 +1,9 @@
-package dev.freno.cli.change;
+package dev.freno.cli.change.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.change.StepResult;
+import dev.freno.change.checkpoint.JobStatus;
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
 import dev.freno.cli.terminal.Terminal;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,10 +33,11 @@ class ProgressPrinterTest {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private long now = 1_000_000;
-    private final ProgressPrinter view = view(terminal());
+    private final ProgressPrinter printer = printerFor(terminal());
+    private final RunTracker tracker = new RunTracker(printer, "deleted", () -> now);
 
-    private ProgressPrinter view(Terminal terminal) {
-        return new ProgressPrinter(new RunLog(terminal, false, () -> now), "deleted", () -> now);
+    private ProgressPrinter printerFor(Terminal terminal) {
+        return new ProgressPrinter(new RunLog(terminal, false, () -> now));
     }
 
     private Terminal liveTerminal() {
@@ -61,7 +64,7 @@ class ProgressPrinterTest {
     }
 
     private void begin() {
-        view.onJobStarted("orders", "deleted", ready("", "", 0, 0, false));
+        tracker.onJobStarted("orders", "deleted", ready("", "", 0, 0, false));
     }
 
     private Terminal terminal() {
@@ -69,8 +72,11 @@ class ProgressPrinterTest {
     }
 
     private static Answer answer(String host, String metric) {
-        return Freno.in(target ->
-                        CompletableFuture.completedFuture(new CheckService.Reply(429, BEHIND.formatted(host, metric))))
+        return answer(429, BEHIND.formatted(host, metric));
+    }
+
+    private static Answer answer(int status, String body) {
+        return Freno.in(target -> CompletableFuture.completedFuture(new CheckService.Reply(status, body)))
                 .check("job", "mysql/main");
     }
 
@@ -81,14 +87,14 @@ class ProgressPrinterTest {
     }
 
     private void progressed(long changed, boolean finished) {
-        view.onChunkCommitted(chunk(changed, 2_000, changed, finished));
+        tracker.onChunkCommitted(chunk(changed, 2_000, changed, finished), "");
     }
 
     /** Advances the clock by the log interval of 30 seconds, and returns the progress line. */
     private String line() {
         out.reset();
         now += 30_000;
-        view.refreshProgress();
+        tracker.refreshProgress();
         return printedText();
     }
 
@@ -104,9 +110,11 @@ class ProgressPrinterTest {
         begin();
         progressed(600, false);
         now += 30_000;
-        view.onSlowedDown(Slowdowns.Cause.MAX_RATE, Duration.ofSeconds(27));
-        view.refreshProgress();
-        assertThat(printedText()).startsWith("30 %  600 deleted").endsWith("/s  slowed for 27 s by --max-rate");
+        tracker.onSlowedDown(Slowdowns.Cause.MAX_RATE, Duration.ofSeconds(27));
+        tracker.refreshProgress();
+        assertThat(printedText())
+                .startsWith("30 % searched  600 deleted")
+                .endsWith("/s  slowed for 27 s by --max-rate");
         assertThat(line()).doesNotContain("slowed");
     }
 
@@ -117,9 +125,9 @@ class ProgressPrinterTest {
         progressed(600, false);
         now += 30_000;
         for (int i = 0; i < 40; i++) {
-            view.waited(Duration.ofMillis(500), answer("db3", "busy"));
+            tracker.waited(Duration.ofMillis(500), answer("db3", "busy"));
         }
-        view.refreshProgress();
+        tracker.refreshProgress();
         assertThat(printedText()).endsWith("/s  slowed for 20 s by waits: 4.2 sessions are at work on db3");
         assertThat(line()).doesNotContain("slowed");
     }
@@ -128,15 +136,15 @@ class ProgressPrinterTest {
     void summaryAndJsonNameEachCauseOfASlowJob() {
         begin();
         progressed(1_200, true);
-        view.onSlowedDown(Slowdowns.Cause.LOAD, Duration.ofSeconds(12));
-        view.onSlowedDown(Slowdowns.Cause.LOAD, Duration.ofSeconds(8));
-        view.onSlowedDown(Slowdowns.Cause.GENTLE, Duration.ofSeconds(3));
-        view.waited(Duration.ofMillis(900), answer("db3", "lag"));
-        view.printFinishedSummary();
+        tracker.onSlowedDown(Slowdowns.Cause.LOAD, Duration.ofSeconds(12));
+        tracker.onSlowedDown(Slowdowns.Cause.LOAD, Duration.ofSeconds(8));
+        tracker.onSlowedDown(Slowdowns.Cause.GENTLE, Duration.ofSeconds(3));
+        tracker.waited(Duration.ofMillis(900), answer("db3", "lag"));
+        printer.printFinishedSummary(tracker.status());
         assertThat(printedText())
                 .containsOnlyOnce("--ignore load")
                 .endsWith(", slowed down for 20 s by the load on the primary and for 3.0 s by --gentle.");
-        assertThat(view.buildChangeResult(null, null, null, 0).toJson())
+        assertThat(json())
                 .contains("\"SlowedSeconds\":23", "\"HeldBy\":\"db3 is 4.2 s behind\"", "\"Load\":20", "\"Gentle\":3");
     }
 
@@ -144,7 +152,7 @@ class ProgressPrinterTest {
     void progressLineShowsPercentageRateAndEstimatedEnd() {
         begin();
         progressed(0, false);
-        view.onRowsCounted(2_000, 0, "");
+        tracker.onRowsCounted(2_000, 0, "");
         now += 60_000;
         progressed(600, false);
         assertThat(line()).startsWith("30 %  600 deleted  10/s  done at ");
@@ -154,21 +162,21 @@ class ProgressPrinterTest {
     @Test
     void progressLineHasNoPercentageIfTheTableSizeIsUnknown() {
         begin();
-        view.onChunkCommitted(chunk(600, 0, 600, false));
+        tracker.onChunkCommitted(chunk(600, 0, 600, false), "");
         assertThat(line()).startsWith("600 deleted  ");
         out.reset();
-        view.printStoppedSummary("");
+        printer.printStoppedSummary(tracker.status(), "");
         assertThat(printedText()).startsWith("Stopped: 600 rows deleted.");
     }
 
     @Test
     void progressBarMatchesTheManual() throws IOException {
-        ProgressPrinter drawn = view(liveTerminal());
+        RunTracker drawn = new RunTracker(printerFor(liveTerminal()), "deleted", () -> now);
         drawn.onJobStarted("orders", "deleted", ready("", "", 0, 0, false));
-        drawn.onChunkCommitted(chunk(0, 2_000_000, 0, false));
+        drawn.onChunkCommitted(chunk(0, 2_000_000, 0, false), "");
         drawn.onRowsCounted(1_200_000, 0, "");
         now += 60_000;
-        drawn.onChunkCommitted(chunk(600_000, 2_000_000, 600_000, false));
+        drawn.onChunkCommitted(chunk(600_000, 2_000_000, 600_000, false), "");
 
         String line = "[############............]   50 %  600,000 deleted  10,000/s  done at";
         assertThat(out.toString(StandardCharsets.UTF_8)).contains(line);
@@ -181,10 +189,10 @@ class ProgressPrinterTest {
     void progressLineShowsWhyAndForHowLongTheJobIsWaiting() {
         begin();
         progressed(600, false);
-        view.refused(answer("db3:3306", "lag"));
+        tracker.refused(answer("db3:3306", "lag"));
         now += 12_000;
-        assertThat(line()).isEqualTo("30 %  held for 42 s: db3 is 4.2 s behind");
-        view.refused(answer("slot.cdc", "slots"));
+        assertThat(line()).isEqualTo("30 % searched  held for 42 s: db3 is 4.2 s behind");
+        tracker.refused(answer("slot.cdc", "slots"));
         assertThat(line()).contains("held for 1 min: the replication slot cdc keeps 420 %");
         progressed(700, false);
         assertThat(line()).doesNotContain("held");
@@ -194,12 +202,12 @@ class ProgressPrinterTest {
     void recountWarnsIfRowsBeginToMatchFasterThanTheyAreDeleted() {
         begin();
         progressed(0, false);
-        view.onRowsCounted(1_000, 0, "");
+        tracker.onRowsCounted(1_000, 0, "");
         progressed(200, false);
-        view.onRowsCounted(900, 200, "");
+        tracker.onRowsCounted(900, 200, "");
         assertThat(printedText()).isEqualTo("orders: 1,000 rows match");
         progressed(300, false);
-        view.onRowsCounted(950, 300, "");
+        tracker.onRowsCounted(950, 300, "");
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .contains("More rows arrive than leave: 150 rows began to match while the job deleted 100.");
     }
@@ -211,20 +219,20 @@ class ProgressPrinterTest {
     @Test
     void rowsDeletedDuringTheCountAreNotCountedTwice() {
         begin();
-        view.onChunkCommitted(chunk(0, 2_000, 0, false));
-        long before = view.changedRows();
+        tracker.onChunkCommitted(chunk(0, 2_000, 0, false), "");
+        long before = tracker.status().currentJob().rowsChangedInThisRun();
         progressed(500, false);
-        view.onRowsCounted(1_000, before, "");
+        tracker.onRowsCounted(1_000, before, "");
         assertThat(line()).startsWith("50 %  500 deleted");
     }
 
     /** Regression: the total lacked the rows of the previous run if the count had begun before the first chunk. */
     @Test
     void totalOfAResumedJobIncludesTheRowsOfEarlierRuns() {
-        view.onJobStarted("orders", "deleted", ready("", "", 1_000, 1_000, false));
-        long before = view.changedRows();
+        tracker.onJobStarted("orders", "deleted", ready("", "", 1_000, 1_000, false));
+        long before = tracker.status().currentJob().rowsChangedInThisRun();
         progressed(1_000, false);
-        view.onRowsCounted(1_000, before, "");
+        tracker.onRowsCounted(1_000, before, "");
         assertThat(line()).startsWith("50 %  1,000 deleted");
     }
 
@@ -235,10 +243,10 @@ class ProgressPrinterTest {
     @Test
     void forecastUsesScannedRowsAfterTheLastMatchingRow() {
         begin();
-        view.onChunkCommitted(chunk(0, 4_000, 0, false));
-        view.onRowsCounted(1_000, 0, "");
+        tracker.onChunkCommitted(chunk(0, 4_000, 0, false), "");
+        tracker.onRowsCounted(1_000, 0, "");
         now += 60_000;
-        view.onChunkCommitted(chunk(1_000, 4_000, 1_000, false));
+        tracker.onChunkCommitted(chunk(1_000, 4_000, 1_000, false), "");
         assertThat(line()).contains("done by");
     }
 
@@ -246,8 +254,10 @@ class ProgressPrinterTest {
     @Test
     void stopSummaryWithoutAdviceDoesNotMentionResuming() {
         begin();
+        tracker.onRowsCounted(2_000, 0, "");
+        out.reset();
         progressed(600, false);
-        view.printStoppedSummary("");
+        printer.printStoppedSummary(tracker.status(), "");
         assertThat(printedText()).isEqualTo("Stopped at 30 %: 600 rows deleted.");
     }
 
@@ -257,47 +267,49 @@ class ProgressPrinterTest {
         progressed(600, false);
         progressed(1_200, true);
         now += 34_000;
-        view.waited(Duration.ofMillis(900), answer("db3", "lag"));
+        tracker.waited(Duration.ofMillis(900), answer("db3", "lag"));
         out.reset();
-        view.printFinishedSummary();
+        printer.printFinishedSummary(tracker.status());
         assertThat(printedText()).isEqualTo("Done: 1,200 rows deleted in 34 s. Held for 0.9 s (db3 is 4.2 s behind).");
     }
 
     /** Regression: the summary combined the rows of all runs with the duration of the last run. */
     @Test
     void summaryOfAResumedJobSeparatesThisRunFromEarlierRuns() {
-        view.onJobStarted("orders", "deleted", ready("7000", "2026-12-22 02:10:00", 5_000, 4_600, false));
+        tracker.onJobStarted("orders", "deleted", ready("7000", "2026-12-22 02:10:00", 5_000, 4_600, false));
         assertThat(printedText())
                 .isEqualTo(
                         "Resuming after the key 7000 from the checkpoint of 2026-12-22 02:10:00: 4,600 rows deleted before");
         out.reset();
         progressed(5_000, true);
-        view.printFinishedSummary();
+        printer.printFinishedSummary(tracker.status());
         assertThat(printedText()).isEqualTo("Done: 400 rows deleted in 0.0 s. Earlier runs: 4,600 rows deleted.");
     }
 
     @Test
     void summaryReportsThatAnEarlierRunFinishedTheJob() {
-        view.onJobStarted("orders", "deleted", ready("", "", 1_200, 1_200, true));
-        view.printFinishedSummary();
+        tracker.onJobStarted("orders", "deleted", ready("", "", 1_200, 1_200, true));
+        printer.printFinishedSummary(tracker.status());
         assertThat(printedText()).contains("An earlier run finished this job: 1,200 rows deleted.");
     }
 
     /** The manual's own example said "0 rows changed" after it had deleted 432 orders. */
     @Test
     void summaryOfSeveralStatementsHasARowCountForEachTable() {
-        view.onJobStarted(
+        tracker.onJobStarted(
                 "orders",
                 "changed",
                 new StepResult.JobReady("", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES));
-        view.onChunkCommitted(chunk(
-                432,
-                432,
-                List.of(
-                        new TableRowCount("items", Action.DELETED, 0),
-                        new TableRowCount("orders", Action.DELETED, 432)),
-                true));
-        view.printFinishedSummary();
+        tracker.onChunkCommitted(
+                chunk(
+                        432,
+                        432,
+                        List.of(
+                                new TableRowCount("items", Action.DELETED, 0),
+                                new TableRowCount("orders", Action.DELETED, 432)),
+                        true),
+                "");
+        printer.printFinishedSummary(tracker.status());
         assertThat(printedText())
                 .isEqualTo("Done: 0 rows deleted from items and 432 rows deleted from orders, in 0.0 s.");
     }
@@ -309,15 +321,15 @@ class ProgressPrinterTest {
         "false, 9 rows inserted into old_posts and 9 rows deleted from posts"
     })
     void onlyAMoveReportsItsRowsAsMoved(boolean movesRows, String summary) {
-        view.onJobStarted(
+        tracker.onJobStarted(
                 "posts",
                 "changed",
                 new StepResult.JobReady(
                         "", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES, movesRows));
         List<TableRowCount> tables = List.of(
                 new TableRowCount("old_posts", Action.INSERTED, 9), new TableRowCount("posts", Action.DELETED, 9));
-        view.onChunkCommitted(chunk(9, 9, tables, true));
-        view.printFinishedSummary();
+        tracker.onChunkCommitted(chunk(9, 9, tables, true), "");
+        printer.printFinishedSummary(tracker.status());
         assertThat(printedText()).startsWith("Done: " + summary);
     }
 
@@ -327,12 +339,12 @@ class ProgressPrinterTest {
             begin();
             progressed(rows, true);
         }
-        view.onJobStarted(
+        tracker.onJobStarted(
                 "users",
                 "changed",
                 new StepResult.JobReady("", "", 0, 0, false, false, List.of(), StepResult.RestartBehavior.RESUMES));
-        view.onChunkCommitted(chunk(1, 1, List.of(new TableRowCount("users", Action.UPDATED, 1)), true));
-        view.printFinishedSummary();
+        tracker.onChunkCommitted(chunk(1, 1, List.of(new TableRowCount("users", Action.UPDATED, 1)), true), "");
+        printer.printFinishedSummary(tracker.status());
         assertThat(printedText()).isEqualTo("Done: 5 rows deleted from orders and 1 row updated in users, in 0.0 s.");
     }
 
@@ -340,10 +352,10 @@ class ProgressPrinterTest {
     @Test
     void summaryExplainsWhyMoreRowsWereChangedThanCounted() {
         begin();
-        view.onRowsCounted(1_027, 0, "");
+        tracker.onRowsCounted(1_027, 0, "");
         out.reset();
         progressed(1_068, true);
-        view.printFinishedSummary();
+        printer.printFinishedSummary(tracker.status());
         assertThat(printedText())
                 .isEqualTo("Done: 1,068 rows deleted in 0.0 s. That is more than were counted: 41 rows began to match"
                         + " while the job ran.");
@@ -353,7 +365,7 @@ class ProgressPrinterTest {
     void lateRowCountIsLabelledAsTheCountAtTheStart() {
         begin();
         progressed(149, false);
-        view.onRowsCounted(2_000, 0, "");
+        tracker.onRowsCounted(2_000, 0, "");
         assertThat(printedText()).isEqualTo("orders: 2,000 rows matched at the start");
     }
 
@@ -361,7 +373,7 @@ class ProgressPrinterTest {
     void rowCountThatArrivesAfterTheLastChunkIsNotPrinted() {
         begin();
         progressed(5, true);
-        view.onRowsCounted(5, 0, "");
+        tracker.onRowsCounted(5, 0, "");
         assertThat(printedText()).isEmpty();
     }
 
@@ -369,9 +381,9 @@ class ProgressPrinterTest {
     @Test
     void stopSummaryNamesTheReplicaThatTheJobWasWaitingFor() {
         begin();
-        view.refused(answer("db3:3306", "lag"));
+        tracker.refused(answer("db3:3306", "lag"));
         now += 12_000;
-        view.printStoppedSummary("");
+        printer.printStoppedSummary(tracker.status(), "");
         assertThat(printedText())
                 .isEqualTo("Stopped at 0 %: 0 rows deleted. Held for 12 s. The job was waiting: db3 is 4.2 s behind.");
     }
@@ -395,8 +407,9 @@ class ProgressPrinterTest {
         begin();
         for (long rows : List.of(20L, DiskSpaceNotes.MANY_ROWS, 2 * DiskSpaceNotes.MANY_ROWS)) {
             assertThat(printedText().isEmpty()).isEqualTo(rows <= DiskSpaceNotes.MANY_ROWS);
-            view.onChunkCommitted(chunk(rows, 0, List.of(new TableRowCount("orders", Action.UPDATED, rows)), false));
-            view.warnAboutTableBloat();
+            tracker.onChunkCommitted(
+                    chunk(rows, 0, List.of(new TableRowCount("orders", Action.UPDATED, rows)), false), "");
+            printer.warnAboutTableBloat(tracker.status());
         }
         assertThat(printedText()).containsOnlyOnce("orders and its indexes can double in size");
     }
@@ -405,10 +418,10 @@ class ProgressPrinterTest {
     void onlyALargeDeleteGetsTheNoteThatFilesDoNotShrink() {
         begin();
         progressed(20, false);
-        view.printNoteOnFreedSpace(false);
+        printer.printNoteOnFreedSpace(tracker.status(), false);
         assertThat(printedText()).isEmpty();
         progressed(DiskSpaceNotes.MANY_ROWS, true);
-        view.printNoteOnFreedSpace(false);
+        printer.printNoteOnFreedSpace(tracker.status(), false);
         assertThat(printedText()).contains("the files of orders do not shrink by themselves", "OPTIMIZE TABLE");
     }
 
@@ -422,7 +435,7 @@ class ProgressPrinterTest {
     /** In 80 columns, the line ended with "is 6.0 s behi…". */
     @Test
     void statusLineWiderThanTheTerminalIsWrapped() {
-        ProgressPrinter drawn = view(liveTerminal());
+        RunTracker drawn = new RunTracker(printerFor(liveTerminal()), "deleted", () -> now);
         drawn.onJobStarted("orders", "deleted", ready("", "", 0, 0, false));
         drawn.refused(answer("replica-2.eu-central.db.example.com:3306", "lag"));
         now += 5_000;
@@ -430,5 +443,77 @@ class ProgressPrinterTest {
         assertThat(printedText())
                 .contains("held for 5 s:\n", "replica-2.eu-central.db.example.com is 4.2 s behind\n")
                 .doesNotContain("…");
+    }
+
+    private String json() {
+        return new ChangeResult(tracker.status(), StopCause.DEADLINE, null, null, 0).toJson();
+    }
+
+    private JobStatus storedStatus() {
+        return tracker.status().toJobStatus(JobStatus.State.STOPPED, "", Duration.ZERO, "", "", "");
+    }
+
+    private static Answer lagOfDb2(String seconds) {
+        return answer(429, BEHIND.formatted("db2", "lag").replace("4.2", seconds));
+    }
+
+    /** Regression: a whole wait was put down to its first refusal, "db2 is 1.0 s behind". */
+    @Test
+    void eachCauseOfOneWaitHasItsOwnTimeAndItsWorstValue() {
+        Answer throttled = answer(417, """
+                {"StatusCode":417,"Message":"App denied","Reason":"APP_DENIED","Rule":"all","RuleReason":"backup"}""");
+        Answer outage = Freno.in(_ -> CompletableFuture.failedFuture(new IOException("down")))
+                .check("job", "main");
+        begin();
+        for (Answer refusal : List.of(lagOfDb2("1"), lagOfDb2("9"), throttled, throttled, outage, lagOfDb2("2"))) {
+            tracker.refused(refusal);
+            now += 10_000;
+        }
+        tracker.waited(Duration.ofSeconds(61), lagOfDb2("1"));
+        printer.printFinishedSummary(tracker.status());
+        assertThat(printedText())
+                .contains("Held for 1 min (31 s: db2 is 9.0 s behind; 20 s: App denied by the rule for all, backup;"
+                        + " 10 s: the freno service is unavailable");
+        assertThat(json())
+                .contains("\"HeldSeconds\":61", "\"HeldBy\":\"db2 is 9.0 s behind\"", "backup\",\"CauseSeconds\":20");
+    }
+
+    @Test
+    void causesBeyondTheLimitAreAddedUp() {
+        for (int host = 0; host < 2 * Holds.MAX_CAUSES; host++) {
+            tracker.waited(Duration.ofSeconds(1), answer("db" + host, "lag"));
+        }
+        assertThat(tracker.status().holds().longestFirst()).hasSize(Holds.MAX_CAUSES + 1);
+        assertThat(tracker.status().holds().total()).hasSeconds(2 * Holds.MAX_CAUSES);
+    }
+
+    /** Regression: without a count, the searched share of the table was reported as done. */
+    @Test
+    void shareAndRemainingRowsAreUnknownWithoutAnEstimateAndAfterTheJobHasOvertakenIt() {
+        begin();
+        RemainingRowsEstimator estimator = new RemainingRowsEstimator(() -> OptionalLong.of(400), tracker);
+        progressed(200, false);
+        estimator.estimateIfDue();
+        assertThat(storedStatus().percent()).isNegative();
+        assertThat(json()).contains("\"RemainingRows\":null");
+
+        now += 1_000;
+        estimator.estimateIfDue();
+        progressed(300, false);
+        estimator.estimateIfDue();
+        assertThat(storedStatus().percent()).isEqualTo(50);
+        assertThat(storedStatus().remainingRows()).isEqualTo(300);
+        assertThat(json()).contains("\"RemainingRows\":300");
+
+        progressed(700, false);
+        printer.printStoppedSummary(tracker.status(), "");
+        assertThat(printedText()).isEqualTo("Stopped: 700 rows deleted.");
+    }
+
+    /** Regression: a resumed job that was held before its first chunk fell back to 0 %. */
+    @Test
+    void shareOfAResumedJobIsUnknownUntilItsRowsAreCounted() {
+        tracker.onJobStarted("orders", "deleted", ready("", "", 1_000, 1_000, false));
+        assertThat(storedStatus().percent()).isNegative();
     }
 }

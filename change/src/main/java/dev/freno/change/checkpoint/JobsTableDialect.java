@@ -1,0 +1,44 @@
+package dev.freno.change.checkpoint;
+
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.PostgreSqlDialect;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** The SQL for {@code freno_jobs} that differs between the databases. Table names are quoted, and include the schema. */
+sealed interface JobsTableDialect permits PostgreSqlJobsTable, MySqlJobsTable {
+    static JobsTableDialect of(Dialect dialect) {
+        return dialect instanceof PostgreSqlDialect ? new PostgreSqlJobsTable() : new MySqlJobsTable();
+    }
+
+    /** Sets the timeouts that last until the end of the transaction, if the database has such timeouts. */
+    default void limitTransaction(Connection connection) throws SQLException {}
+
+    /** Sets the lock timeouts that {@link #limitTransaction} cannot set. */
+    default void limitSession(Connection connection) throws SQLException {}
+
+    /** Returns a query for all tables {@code freno_jobs} of the database that the account sees. */
+    String allTablesQuery();
+
+    /** Returns a query for the table that the session means by {@code freno_jobs}, if the account sees that table. */
+    String tableOfSessionQuery();
+
+    /** Returns the name of the session's {@code freno_jobs}, which must exist. */
+    String findQualifiedName(Connection connection) throws SQLException;
+
+    /** Returns the words between the values of an {@code INSERT} and the assignments for an existing row. */
+    String upsertClause();
+
+    /** Returns an expression for the seconds since a row's {@code updated_at}. */
+    String ageExpression();
+
+    /**
+     * Tests the privilege for a {@code CREATE TABLE}, in a transaction that the caller will roll back.
+     *
+     * @return whether the table exists until that rollback
+     */
+    boolean tryCreate(Connection connection, String createStatement) throws SQLException;
+
+    /** Lets the other users of the job's schema use {@code freno_jobs}, if a new table is private to its owner. */
+    default void shareWithOtherAccounts(Connection connection, String jobTable) throws SQLException {}
+}

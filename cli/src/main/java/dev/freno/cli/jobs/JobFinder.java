@@ -33,7 +33,7 @@ final class JobFinder {
     /** Returns the jobs, the running ones first and the finished ones last. */
     static List<ListedJob> findJobs(Connection connection, List<JobRegistry> tables)
             throws SQLException, InterruptedException {
-        List<JobSession> sessions = JobSession.findAll(connection);
+        List<JobSession> sessions = ProcessList.of(connection).findJobSessions();
         JobFinder finder = new JobFinder(Instant.now());
         for (JobSession session : sessions) {
             String job = session.jobId().isEmpty() ? session.account() + "@" + session.host() : session.jobId();

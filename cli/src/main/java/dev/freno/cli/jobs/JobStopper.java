@@ -162,7 +162,7 @@ final class JobStopper {
             }
             for (JobSession session : sessions) {
                 try {
-                    session.terminate(connection);
+                    ProcessList.of(connection).terminate(session);
                 } catch (SQLException denied) {
                     throw new IOException(
                             "this account sees no running job " + id
@@ -203,7 +203,7 @@ final class JobStopper {
     }
 
     private List<JobSession> findSessions() throws SQLException, InterruptedException {
-        return JobSession.findAll(connection).stream()
+        return ProcessList.of(connection).findJobSessions().stream()
                 .filter(session -> session.jobId().equals(id))
                 .toList();
     }

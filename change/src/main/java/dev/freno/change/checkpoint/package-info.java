@@ -9,6 +9,25 @@
  * {@link dev.freno.change.checkpoint.JobText}.
  *
  * <p>The table also has the rows with which people see and stop a job; see {@link dev.freno.change.checkpoint.JobRegistry}.
+ *
+ * <h2>Reasons</h2>
+ *
+ * <p><b>Why does a waiting job write its status every five seconds?</b> {@code freno jobs} must tell a job that waits
+ * from one that has died. Sessions cannot show that: MySQL hides those of other accounts, and behind a pooler a waiting
+ * job has none. The job writes nothing to a server that is read-only or has become a replica.
+ *
+ * <p><b>Why does a checkpoint hold the user's text, and not the SQL that is really sent?</b> The cheapest form of a
+ * chunk depends on indexes and on the release, and a stopped job must resume after either has changed. Beside the text,
+ * the checkpoint names the table and the key columns, because freno can split a join by either table, and a position in
+ * one means nothing in the other. The sample of rows still depends on the kind of job: if a new rewrite turns an
+ * {@code UPDATE} with a join into one with a condition, a stopped job refuses to resume. {@code StoppedJobsIT} shows
+ * that. Cheaper forms are derived after planning, where they cannot influence what the job is taken to read and write.
+ * Each job of a script is identified by the script's text up to that job only, so that correcting a later statement
+ * does not repeat an earlier one.
+ *
+ * <p><b>Why does a new format keep the names of the checkpoints?</b> Under a new name, an older release on another
+ * machine would find no checkpoint, and would silently change the same rows again. Under the same name, it finds
+ * different SQL, and stops.
  */
 @NullMarked
 package dev.freno.change.checkpoint;

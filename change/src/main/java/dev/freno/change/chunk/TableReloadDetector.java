@@ -34,6 +34,23 @@ import org.jspecify.annotations.Nullable;
  * on PostgreSQL. So the checkpoint holds a sample of changed rows, and a resumed job checks whether those rows still
  * have the job's changes.
  *
+ * <p>Most deletes need no sample of rows to notice a reload, because they also return to the rows before the
+ * checkpoint. freno does not notice a reload in these cases, and then treats the new rows as rows that were added
+ * meanwhile:
+ *
+ * <ul>
+ *   <li>On PostgreSQL, a table without partitions was emptied with {@code DELETE} instead of {@code TRUNCATE}.
+ *   <li>The sampled rows of an update have neither their old nor their new values, and are otherwise unchanged. freno
+ *       takes that for the work of your application. If their other columns differ, too, freno refuses to resume.
+ *   <li>The job has not changed a row yet, so there is no sample. A delete or update of one table without triggers then
+ *       starts again at the first row, unless it has no key list and has already read more than 100,000 rows. Other
+ *       jobs resume at their checkpoint, because a row count of 0 does not prove that they have written nothing.
+ *   <li>The table has no primary or unique key.
+ *   <li>The key of each changed row is too long for the sample, which has room for 8,000 encoded characters.
+ *   <li>The job is a copy, and its source was loaded again with the same values in the sampled rows. freno does not
+ *       check whether the destination still has the copied rows.
+ * </ul>
+ *
  * <p>Immutable.
  */
 public final class TableReloadDetector {

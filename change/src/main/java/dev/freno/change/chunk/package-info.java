@@ -10,6 +10,17 @@
  * SELECT id FROM carts WHERE id > 4000 ORDER BY id LIMIT 1 OFFSET 999   -- 5120, the end of the chunk
  * DELETE FROM carts WHERE (id NOT IN (SELECT cart_id FROM orders)) AND (id > 4000 AND id <= 5120)
  * }</pre>
+ *
+ * <h2>The size of a chunk</h2>
+ *
+ * <p>A job starts with 100 rows, and at most doubles that from chunk to chunk. The statement timeout is four times
+ * {@code --chunk-time} but at least a second, plus {@code --lock-timeout}, and a further second on MySQL. After a
+ * timeout, the job tries at most 100 rows, then a tenth of those, down to one row. Only then does it double the
+ * timeout.
+ *
+ * <p>A statement-level trigger or a derived table can give each chunk a fixed cost above {@code --chunk-time}. The rows
+ * may then take about as long as that cost, so that the job pays it seldom. If that cost exceeds a fifth of the
+ * statement timeout, a timeout only halves the chunk, and doubles the timeout.
  */
 @NullMarked
 package dev.freno.change.chunk;

@@ -16,6 +16,14 @@
  *
  * <p>A class that refuses a statement can suggest a replacement, but never prints the suggestion. {@code Script} first
  * validates the suggestion like a user's input, and only then passes it on as advice.
+ *
+ * <p>A delete from a parent and a child table is split by the parent. {@code DELETE a, b FROM options a, options b} is
+ * split by the rows of {@code a}, after a query has confirmed that no deleted row joins to several rows of {@code a},
+ * and so falls into several chunks. {@code WITH gone AS (DELETE …) INSERT …} is split by the rows of the
+ * {@code DELETE}.
+ *
+ * <p>A script may contain only settings that are known to work in each chunk. A user variable that a trigger or
+ * function assigns is refused, and so is a {@code SELECT} that locks rows or calls a function that may write.
  */
 @NullMarked
 package dev.freno.change.script;

@@ -19,6 +19,10 @@
  * cannot reach a chunk unnoticed. Expressions stay lists of tokens, in which subqueries, calls and names are located.
  *
  * <p>Each node has the range of its tokens, so that a rewrite can keep the rest of the user's text as it is.
+ *
+ * <p><b>Why does a statement keep its own tree?</b> About twenty classes need the tree of a statement. If the tree were
+ * a second value, each of them could drop it and parse the text again. A cache by text would hide that, and would
+ * outlive the job.
  */
 @NullMarked
 package dev.freno.change.syntax;

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first term is for the index, and has a local time that occurs only once. All other keys are plain local times.
  *
+ * <p>If the key begins with the {@code TIMESTAMP}, each chunk of that night reads the index entries of about three
+ * hours.
+ *
  * <p>Immutable.
  *
  * @param localTime the local time, without the fraction of a second

@@ -7,6 +7,12 @@
  * <p>For example, three replicas lag by 0.2 s, 0.4 s and 9 s. The aggregate is 9 s, or 0.4 s if
  * {@code IgnoreHostsCount} is 1. If the first replica then times out, it uses up that allowance, and the aggregate is 9
  * s again.
+ *
+ * <h2>Reasons</h2>
+ *
+ * <p><b>Why is the load computed for each host?</b> The maximum over hosts jumps when another host becomes the worst,
+ * and a jump looks like growth. The constants of {@code LagTrend} were chosen in simulations and compared with a real
+ * replica.
  */
 @NullMarked
 package dev.freno.core.reading;

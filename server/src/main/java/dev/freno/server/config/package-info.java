@@ -9,6 +9,18 @@
  *
  * <p>So one pass finds all errors, and any error makes the whole configuration invalid. The caller passes in the
  * environment variables, and this package reads no clock.
+ *
+ * <h2>Reasons</h2>
+ *
+ * <p><b>Why does the package {@code config} not depend on the kinds of stores?</b> It passes their settings on as
+ * opaque values, so that it needs none of the code that probes databases. {@code ServerSettings.of} casts those values
+ * to their real type.
+ *
+ * <p><b>Why does a file with an ignored store still load?</b> An upgrade must not stop a node whose file has loaded
+ * before. So {@code config check} fails, and the node only warns.
+ *
+ * <p><b>Why may configurations have comments?</b> The file that {@code freno config init} writes has to explain its
+ * keys.
  */
 @NullMarked
 package dev.freno.server.config;

@@ -6,6 +6,14 @@
  * For example, an event loop passes {@code GET /check/archive/mysql/main1} to the package {@code check}, and
  * {@code POST /throttle-app/archive} to {@code routes}. On a follower, both use {@code nodes} to forward the request to
  * the leader. {@code wire} contains their common helpers for connections, parameters and responses.
+ *
+ * <h2>Reasons</h2>
+ *
+ * <p><b>Why so few event loops?</b> A single loop handles more requests each time that it wakes up, and so needs less
+ * CPU than two. Nothing that blocks runs on them.
+ *
+ * <p><b>Why does a node at its connection limit close the connections that have been idle longest?</b> If the node
+ * refused new connections, a load balancer would treat it as dead.
  */
 @NullMarked
 package dev.freno.server.http;

@@ -56,7 +56,7 @@ public enum SessionCounter {
                 WHERE command LIKE 'Binlog Dump%' OR state = 'User lock' OR state LIKE 'Waiting for%lock'""";
 
         // Threads_running omits sessions between two statements of a transaction. Most statements that a chunk has
-        // delayed have ended before freno reads the variable. RATIONALE.md has the measurement.
+        // delayed have ended before freno reads the variable.
         @Override
         public double sensitivity() {
             return 0.5;

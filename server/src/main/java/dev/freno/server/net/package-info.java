@@ -11,6 +11,11 @@
  * with a time limit of one second. If the server then sends its response one byte at a time, the query still fails
  * after one second. {@link dev.freno.server.net.MySqlFailure} classifies the error as a timeout, and selects the
  * {@link dev.freno.server.net.ReconnectPolicy} policy for reconnecting.
+ *
+ * <p><b>Why does the database driver get a socket of ours?</b> The driver's timeouts start again with each byte that
+ * arrives, and the driver allocates whatever length a packet claims. It also accepts a self-signed certificate, and
+ * checks only after the login whether the server had the password. That is too late if the server can request the
+ * password in clear text.
  */
 @NullMarked
 package dev.freno.server.net;

@@ -6,6 +6,24 @@
  * <p>For example, an HAProxy pool lists db1 and db2 as UP, so the store probes both. When db2 lags, an agent check sets
  * its status to "DRAIN (agent)". Dropping db2 would hide the lag, so db2 stays in the store while it responds to
  * probes. If an operator sets db2 to MAINT instead, db2 leaves the store at the next refresh.
+ *
+ * <h2>Reasons</h2>
+ *
+ * <p><b>Why does a host that is no longer listed stay for five minutes?</b> If the host was dropped at once, each
+ * reload of a proxy would hide the hosts that only this proxy lists. If the host stayed indefinitely, the hosts of a
+ * proxy that was removed would never leave the store.
+ *
+ * <p><b>Why a new connection for each fetch of HAProxy's page?</b> A proxy that reloads closes idle connections, which
+ * would look like a failure.
+ *
+ * <p><b>Why dnsjava, with our own sockets?</b> The DNS client of Vert.x ignores the records behind a CNAME, and Netty
+ * accepts a truncated packet, so replicas would disappear. dnsjava has three problems of its own: its sockets keep a
+ * connection that hangs, it reads {@code /etc/resolv.conf} differently from the C library, and it accepts records from
+ * a response that reports an error. So {@code DnsLookup} and {@code ResolverConfig} replace those parts of dnsjava.
+ *
+ * <p><b>Why does "no such name" keep the hosts, and a name without records remove them?</b> "No such name" does not
+ * prove that the hosts are gone. It is also the answer after a typing error, the answer of a name server that has just
+ * started, and the answer of CoreDNS for a service without ready pods.
  */
 @NullMarked
 package dev.freno.server.sources;

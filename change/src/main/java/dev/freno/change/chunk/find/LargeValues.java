@@ -22,6 +22,16 @@ import java.util.stream.Collectors;
  * nothing when 2,000 attachments follow 60,000 empty rows, so the values of each chunk are measured before it is changed.
  * Only the values that the job writes are measured, which on MySQL and MariaDB includes the row images of the binary log.
  *
+ * <p>On PostgreSQL, large values are those that the job copies or replaces, in a table with more than 16 MiB of TOAST
+ * data. On MySQL and MariaDB, they are those of the types {@code JSON}, {@code MEDIUMBLOB}, {@code MEDIUMTEXT} and
+ * larger, and also {@code BLOB} and {@code TEXT} if the table's average row has 256 bytes or more. There, deletes and
+ * all updates count, too, if the binary log contains whole rows. freno does not measure the rows of a table without a
+ * key, nor child rows.
+ *
+ * <p><b>Why are large values measured before a chunk?</b> The time of the last chunk says nothing about the next rows,
+ * and a fast server writes 200 MB within any timeout that ordinary chunks need. A replica then applies all of that as
+ * one transaction.
+ *
  * <p>Immutable.
  */
 public final class LargeValues {

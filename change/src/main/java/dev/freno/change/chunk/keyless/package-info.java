@@ -20,6 +20,14 @@
  *
  * <p>An update by another session can move a row behind the job's position. So the job ends with a search for matching
  * rows in the whole table. A copy has no such safeguard, and goes along an index on both kinds of servers.
+ *
+ * <p>A delete or a move uses only that search if an index can find the matching rows and they are at most a quarter of
+ * the table, and always on PostgreSQL 13. A copy needs an index in which at most 1,000 rows have the same values, and
+ * at most 1,000 rows have a {@code NULL}.
+ *
+ * <p>Each chunk of an update confirms that its rows no longer match. On a table without triggers,
+ * {@code SET slug = lower(name) WHERE slug IS NULL} skips the rows whose {@code slug} would stay {@code NULL}. Values
+ * from a join are read by a subquery for each row, so the joined columns need an index.
  */
 @NullMarked
 package dev.freno.change.chunk.keyless;

@@ -5,6 +5,10 @@
  *
  * <p>For example, {@code /check/archive/mysql/main1} finds the store in {@link dev.freno.server.stores.check.StoreRegistry},
  * and compares the highest lag of its replicas with the threshold.
+ *
+ * <p><b>Why does each metric have its own grace period for new hosts?</b> With one period for all metrics, a metric
+ * that never falls below its threshold would keep the host's other metrics from counting. A host that was away for less
+ * than a minute gets no new grace period: otherwise a host list that flaps would hide a replica that is behind.
  */
 @NullMarked
 package dev.freno.server.stores.check;

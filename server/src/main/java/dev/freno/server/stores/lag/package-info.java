@@ -4,6 +4,32 @@
  * <p>For example, the primary reports {@code a:1-100} at 12:00:00.0 and {@code a:1-120} at 12:00:00.1. A replica that
  * reports {@code a:1-110} at 12:00:00.5 has every transaction that was committed before 12:00:00.0, so its lag is at
  * most 0.5 s. Only freno's own clock is used.
+ *
+ * <h2>Reasons</h2>
+ *
+ * <p><b>When are the timestamps for the lag taken?</b> The primary's position is stamped before the query is sent, and
+ * a replica's position after its answer has arrived. The other way round, the reported lag would be too small.
+ *
+ * <p><b>Why does a lag record the primaries that it was measured against?</b> A failover, a switchover and a late
+ * answer each make a measured lag meaningless. Comparing the recorded primaries with the replica's current ones detects
+ * all three, and any other event of this kind.
+ *
+ * <h2>Replicas that never get everything</h2>
+ *
+ * <p>Some replicas never receive certain transactions. freno then measures their lag by the transactions that they do
+ * receive:
+ *
+ * <ul>
+ *   <li>A MySQL replica has a permanent gap in the middle of its GTID set, as in {@code UUID:1-7:9-20}, for example
+ *       because somebody skipped a transaction. freno uses the later transactions. The report contains
+ *       {@code it lacks UUID:8 for good}.
+ *   <li>A MariaDB replica filters out a replication domain ({@code ignore_domain_ids}, {@code do_domain_ids}), or
+ *       replicates from a relay that does. freno uses the other domains.
+ *   <li>A MariaDB replica replicates from a relay that filters tables ({@code replicate-do-db} and the like). freno
+ *       uses the lag of the relay, once the replica has applied the relay's whole binary log.
+ * </ul>
+ *
+ * <p>If freno cannot reach such a replica's source, it uses the lag that the replica reports.
  */
 @NullMarked
 package dev.freno.server.stores.lag;

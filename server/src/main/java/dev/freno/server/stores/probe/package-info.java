@@ -5,6 +5,18 @@
  *
  * <p>For example, with a threshold of 1 s, the loop of a MySQL primary reads {@code @@gtid_executed} ten times a
  * second, and the loop of each replica reads {@code SHOW REPLICA STATUS} once a second and its GTID set in between.
+ *
+ * <h2>Reasons</h2>
+ *
+ * <p><b>Why does freno keep waiting on a connection that does not answer, instead of opening a new one?</b> A frozen
+ * MySQL counts each abandoned connection as an error when it resumes, and after a hundred it blocks the machine. The
+ * waiting connection is also the first to get an answer when the server is back. It may be that only the connection is
+ * lost, and not the server. For that case, freno tries another connection whenever the time without an answer has
+ * doubled, so a store is refused for at most twice as long as the problem lasted.
+ *
+ * <p><b>Why does freno pause a rejected query by its SQL text?</b> The error concerns that one query, whichever metric
+ * needs it, so other queries can continue. The pause is needed because PostgreSQL logs each rejected query, and 20 of
+ * them a second make 1.4 GB of log a day.
  */
 @NullMarked
 package dev.freno.server.stores.probe;

@@ -22,6 +22,18 @@ import java.util.stream.Stream;
  *
  * <p>A server can have replaced another one only if it receives nothing from a primary, shares a history with the other
  * server, and has transactions that the other server lacks. Usually these must have been written on the server itself.
+ *
+ * <h2>Split brain after an outage</h2>
+ *
+ * <p>While the primary is down, a writable replica may have been promoted. So when the primary is back, freno reports a
+ * split brain in two cases:
+ *
+ * <ul>
+ *   <li>The replica got its first local write during the outage. freno reports the split brain until somebody writes to
+ *       the primary, or you set {@code Primary}.
+ *   <li>The replica has an errant transaction from before the outage. freno reports the split brain until the replica
+ *       reconnects to the primary, somebody writes to the primary, or you set {@code Primary}.
+ * </ul>
  */
 record FailoverDetector(ClusterServers store) {
     /**

@@ -11,6 +11,29 @@ import java.util.List;
  *
  * <p>A writable relay that has lost its primary looks much the same. So a channel counts as abandoned only if there is
  * evidence of a promotion, and the channel's source cannot be receiving writes or has been skipped by an operator.
+ *
+ * <h2>A promotion without {@code RESET REPLICA ALL}</h2>
+ *
+ * <p>In "channel not reset", server B has replaced primary A, but still has a channel to A. freno recognises the
+ * promotion by any of these signs:
+ *
+ * <ul>
+ *   <li>freno saw that replicas were pointed at B.
+ *   <li>freno saw that {@code RESET REPLICA} without {@code ALL} was run on B.
+ *   <li>The replicas have transactions that were written on B. This sign counts only if A is read-only, idle or
+ *       skipped.
+ *   <li>A and B are a pair: B has transactions that were written on it, A is down and skipped, and no other server
+ *       counts.
+ * </ul>
+ *
+ * <p>You might also point replicas at B to make B a relay. So the first sign does not count in two cases, in which B
+ * may be a relay that is behind:
+ *
+ * <ul>
+ *   <li>A was made read-only, and B still lacks transactions that were written on A before that.
+ *   <li>A went down while it was writable, and B lacks transactions that were written on A. In addition, freno saw a
+ *       local write on B, such as a heartbeat, while B was still replicating from A.
+ * </ul>
  */
 record UnusedChannelDetector(ClusterServers store) {
     /**

@@ -44,6 +44,20 @@
  *
  * <p>{@link dev.freno.server.stores.topology.ReplicationSituation} lists what freno supports. A rare sequence of events outside of
  * that list needs no special handling here, as long as freno refuses checks.
+ *
+ * <h2>Reasons</h2>
+ *
+ * <p><b>Why is a source that refuses connections down, but not one that times out?</b> After a restart, freno cannot
+ * tell a master-master pair whose passive server is down from a writable relay whose primary is down. Nobody can be
+ * writing to a server whose machine refuses connections. A server that times out may still be taking writes from other
+ * machines, so an operator must skip it.
+ *
+ * <p><b>Why is a single server a primary only if freno has found the hosts itself?</b> In a list of hosts, a server
+ * without a channel may be a replica after {@code RESET REPLICA ALL}, whose primary is not listed. If the hosts come
+ * from the primary's own list of replicas, a single writable server is all there is.
+ *
+ * <p><b>Why may a store have servers of two PostgreSQL clusters?</b> Before an upgrade, the new cluster runs next to
+ * the old one. freno cannot know which of them jobs write to, so both must be healthy.
  */
 @NullMarked
 package dev.freno.server.stores.topology;

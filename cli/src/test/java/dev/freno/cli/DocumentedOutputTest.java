@@ -48,10 +48,9 @@ class DocumentedOutputTest {
     /** The samples that are not the output of a command, or that the test in the comment compares. */
     private static final Set<String> OTHERS = Set.of(
             "README.md: $ freno change --database mysql://job@db1/shop \\", // ProgressPrinterTest
-            "change.md: shop on db1 (PostgreSQL 17.5)", // the same
             "output.md: [############............]   50 %  600,000 deleted  10,000/s  done at 14:32", // the same
             "jobs.md: ID      STATE                               DONE  CHANGED  BY           STATEMENT", // JobListPrinterTest
-            "chunks.md: The job leaves 1 locked row of sessions for later. The lock is held by session 4711 (user anna,"
+            "pace.md: The job leaves 1 locked row of sessions for later. The lock is held by session 4711 (user anna,"
                     + " application psql, idle in transaction, transaction open for 95 s).",
             "README.md: $ curl -s localhost:9777/check/archiver/mysql/main1", // ServeDatabaseIT
             "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // CheckContractTest
@@ -132,7 +131,7 @@ class DocumentedOutputTest {
     private static List<Sample> samples() throws IOException {
         List<Sample> samples = new ArrayList<>();
         for (DocumentedCommandsIT.Block block : DocumentedCommandsIT.blocks()) {
-            if (block.page().equals("tutorial.md")) {
+            if (block.page().equals("change.md")) {
                 continue; // Tutorial compares these with the output of real jobs.
             }
             String text = block.text().stripIndent().strip() + "\n";

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Follows {@code docs/tutorial.md} as a reader would: runs its commands as they are written, stops the slow job, and
+ * Follows the steps of {@code docs/change.md} as a reader would: runs their commands as written, stops the slow job, and
  * compares the output with the page. In the page's output, any number stands for any other, and "…" for any text.
  */
 final class Tutorial {
@@ -66,9 +66,12 @@ final class Tutorial {
                 PosixFilePermissions.fromString("rwxr-xr-x"));
         environment.addAll(List.of("HOME=" + directory, "PATH=" + directory + ":" + System.getenv("PATH")));
         Pattern otherServer = Pattern.compile(isPostgres ? "(?m)^mysql " : "(?m)^psql ");
+        String page = Files.readString(FrenoProcess.PROJECT.resolve("docs/change.md"));
+        String steps = page.substring(0, page.indexOf("## On a real database"));
         String output = "";
         for (Block block : DocumentedCommandsIT.blocks()) {
-            if (!block.page().equals("tutorial.md")
+            if (!block.page().equals("change.md")
+                    || !steps.contains(block.text())
                     || otherServer.matcher(block.text()).find()) {
                 continue;
             }

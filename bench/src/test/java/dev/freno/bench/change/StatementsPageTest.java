@@ -101,7 +101,7 @@ class StatementsPageTest {
                     "Other statements in a script",
                     """
                     Between the changes, a script can have `SET`, a `SELECT` that changes nothing, `ANALYZE`, and `VACUUM` without `FULL`.
-                    `BEGIN` and `COMMIT` are accepted, but each chunk is still committed separately. A user variable is computed once.
+                    `BEGIN` and `COMMIT` are accepted, but each chunk is still committed separately.
                     """,
                     "SELECT max(total) - 30 INTO @bound FROM orders; DELETE FROM orders WHERE total > @bound"));
 
@@ -116,7 +116,7 @@ class StatementsPageTest {
             case INPUT_TOO_LARGE -> new Section("A script that is too large", """
                     The script exceeds a [limit on its size or nesting](limits.md#scripts-and-statements).
 
-                    **Instead:** load the keys into a table, and write one statement with `id IN (SELECT id FROM that_table)`.
+                    **Instead:** [load the keys into a table](change.md#ids-from-a-file), and write one statement.
                     """);
             case UNSUPPORTED_SYNTAX ->
                 new Section(
@@ -124,8 +124,7 @@ class StatementsPageTest {
                         """
                         freno runs only clauses whose effect in chunks is known. Among the others are `FOR SYSTEM_TIME`, `FOR PORTION OF`,
                         `WHERE CURRENT OF`, `TABLESAMPLE` without `REPEATABLE`, executable comments, and the hint `SET_VAR`, unless it sets
-                        `optimizer_switch`, `range_optimizer_max_mem_size`, `sort_buffer_size`, `join_buffer_size`, `read_buffer_size`,
-                        `read_rnd_buffer_size`, `tmp_table_size` or `max_heap_table_size`. freno accepts the hint for these variables, and ignores it.
+                        `optimizer_switch` or the size of a buffer such as `sort_buffer_size`. freno ignores such a hint.
 
                         **Instead:** write the statement without the clause that the message quotes. To set a variable, put `SET` before the
                         statement.
@@ -231,7 +230,7 @@ class StatementsPageTest {
             case NO_USABLE_KEY ->
                 new Section("A table without a usable key", """
                         An `UPDATE` needs a primary key, or a unique key whose columns are all `NOT NULL`, unless it runs on PostgreSQL and
-                        [marks its rows as done](chunks.md#tables-without-a-primary-key). So does a condition that is random or reads its own
+                        [marks its rows as done](#tables-without-a-primary-key). So does a condition that is random or reads its own
                         table again. Other deletes, moves and copies work without a key, [within limits](limits.md#rows-of-a-job). A view has
                         no key.
 
@@ -275,8 +274,7 @@ class StatementsPageTest {
             case TOO_MANY_ROWS -> new Section("Too many matching rows", """
                     More rows match than `--at-most` allows, or than [fit into a key list](limits.md#rows-of-a-job).
 
-                    **Instead:** check the condition, and raise `--at-most` if the count is right. In place of a key list, write the keys
-                    into a table, and use `id IN (SELECT id FROM that_table)`.
+                    **Instead:** check the condition, and raise `--at-most` if the count is right. A [table of keys](change.md#ids-from-a-file) needs no key list.
                     """);
             case CANNOT_ROLL_BACK -> new Section("A dry run that cannot be rolled back", """
                     The table's engine, such as MyISAM, has no transactions, so `--dry-run` would change rows for good.

@@ -48,7 +48,7 @@ class DocumentedOutputTest {
     /** The samples that are not the output of a command, or that the test in the comment compares. */
     private static final Set<String> OTHERS = Set.of(
             "README.md: $ freno change --database mysql://job@db1/shop \\", // ProgressPrinterTest
-            "output.md: [############............]   50 %  600,000 deleted  10,000/s  done at 14:32", // the same
+            "jobs.md: shop on db1 (PostgreSQL 17.5)", // the same
             "jobs.md: ID      STATE                               DONE  CHANGED  BY           STATEMENT", // JobListPrinterTest
             "pace.md: The job leaves 1 locked row of sessions for later. The lock is held by session 4711 (user anna,"
                     + " application psql, idle in transaction, transaction open for 95 s).",

@@ -180,7 +180,7 @@ class ProgressPrinterTest {
 
         String line = "[############............]   50 %  600,000 deleted  10,000/s  done at";
         assertThat(out.toString(StandardCharsets.UTF_8)).contains(line);
-        for (String page : List.of("../README.md", "../docs/output.md")) {
+        for (String page : List.of("../README.md", "../docs/jobs.md")) {
             assertThat(Files.readString(Path.of(page))).contains(line);
         }
     }

@@ -464,7 +464,14 @@ paths:
     parameters:
       - $ref: '#/components/parameters/from'
       - $ref: '#/components/parameters/to'
-      - {name: app, in: query, description: List only the events of this app, schema: {type: string}}
+      - name: app
+        in: query
+        description: List only the events of the rules for this app, for its parts, and for more general names such as `all`
+        schema: {type: string}
+      - name: refusals
+        in: query
+        description: 'With `app`, also list the events of these stores and of their `RequiredClusters`: `mysql/main1,mysql/main2`'
+        schema: {type: string}
       - name: store
         in: query
         description: 'List only the events of this store: `mysql/main1` or `main1`'
@@ -520,6 +527,7 @@ paths:
   /history/apps:
     x-level: observe
     parameters:
+      - {name: app, in: query, description: List only this app and its parts, schema: {type: string}}
       - $ref: '#/components/parameters/from'
       - $ref: '#/components/parameters/to'
       - $ref: '#/components/parameters/nodes'
@@ -550,6 +558,10 @@ paths:
                         LongestMillis: {$ref: '#/components/schemas/LongestMillis'}
                         Hosts: {$ref: '#/components/schemas/HeldByHosts'}
                         Cause: {$ref: '#/components/schemas/HeldCause'}
+                  Waits:
+                    type: array
+                    description: The time for each app, store and cause, longest first. Unlike `Held`, it includes waits for turns
+                    items: {$ref: '#/components/schemas/AppWait'}
                   Missing: {type: array, items: {$ref: '#/components/schemas/Missing'}}
         default: {$ref: '#/components/responses/Refused'}
   /history/apps/{app}:
@@ -1037,8 +1049,32 @@ components:
         Running: {type: integer, description: The workers that have a turn}
         Waiting: {type: integer, description: The workers that wait for a turn}
         Limit:
-          enum: [NONE, REPLICA, PRIMARY, PRIORITY]
-          description: What has kept a worker from a turn within the last second. `PRIORITY` stands for apps of higher priority
+          enum: [NONE, REPLICA, PRIMARY, PRIORITY, RULE]
+          description: What has kept a worker from a turn within the last second. `PRIORITY` stands for apps of higher priority, and `RULE` for a throttle or pause
+    WaitCause:
+      enum: [THROTTLE, PAUSE, LAG, METRIC, NO_VALUE, READ_ONLY, RECOVERING, SHARE_DOMAIN, NO_SUCH_STORE, NO_LEADER, PRIORITY, TURN_REPLICA, TURN_PRIMARY, TURN_PRIORITY]
+    AppWait:
+      type: object
+      required: [App, Store, Cause, Text, Millis, First, Last]
+      properties:
+        App: {type: string}
+        Store: {type: string}
+        Cause: {$ref: '#/components/schemas/WaitCause'}
+        Text: {type: string, description: 'The cause in words, with the rule or the server'}
+        Millis: {type: integer, description: The time that the app's average worker has waited}
+        Worst: {type: number, description: The worst value of the metric during the waits}
+        First: {type: integer, description: 'When the first wait began, in milliseconds since 1970'}
+        Last: {type: integer, description: When the last wait ended}
+    AppAtWork:
+      type: object
+      description: Absent after 70 seconds without a check
+      required: [Workers, Cause, SlowedBy, SilentSeconds]
+      properties:
+        Workers: {type: integer, description: The workers that have a turn or a waiting check}
+        TurnShare: {type: number, description: The app's share of the store's turns in the last 12 seconds; absent without turns}
+        Cause: {type: string, description: The `WaitCause` that has slowed the app in the last 4 seconds; empty if none has}
+        SlowedBy: {type: string, description: That cause in words}
+        SilentSeconds: {type: integer, description: 'The time since the last check, rounded down to tens'}
 
     Throttle:
       type: object
@@ -1327,7 +1363,7 @@ components:
                 items:
                   type: object
                   required: [Store, Allowed, RefusedByRule, RefusedByStore]
-                  properties: {Store: {type: string}, Allowed: {type: integer}, RefusedByRule: {type: integer}, RefusedByStore: {type: integer}}
+                  properties: {Store: {type: string}, Allowed: {type: integer}, RefusedByRule: {type: integer}, RefusedByStore: {type: integer}, Work: {$ref: '#/components/schemas/AppAtWork'}}
         Rules: {type: array, items: {$ref: '#/components/schemas/RuleNow'}}
         Hidden:
           type: array
@@ -1479,7 +1515,8 @@ components:
     HeldMillis:
       type: integer
       description: >-
-        For how long the app was held: from a refused check until its next allowed check, or for up to 80 seconds if it
+        For how long the app was held, without its waits for turns. The time is measured, except in `/what-if` and in the
+        history of releases before 1.6. There it counts from a refused check until its next allowed check, or for up to 80 seconds if it
         does not ask again. The time is computed from steps of ten seconds, or from longer steps if the time range
         exceeds two days.
     LongestMillis: {type: integer, description: The longest uninterrupted wait}

@@ -64,6 +64,10 @@ class SizeLimitsPageTest {
             | apps that take [turns](turns.md) on a store | {server.stores.turn.TurnQueue#MAX_APPS} | further apps get the answers of plain checks |
             | checks that wait for a turn on a store | {server.stores.turn.TurnQueue#MAX_WAITING} | further checks are answered as plain ones |
             | workers with a turn on a store | {core.turn.TurnLedger#MAX_WORKERS} | the oldest turn ends |
+            | apps with a row of their own in `freno status`, on the page and in the history | {server.counters.CheckCounters#MAX_APPS}, and {server.counters.CheckCounters#MAX_PAIRS} pairs of app and store | further apps are shown together as `other`, and `freno status` prints their number |
+            | apps in the list `Turns` of a store, in `/explain` and `/now` | {server.responses.AppWorkers#MAX_LISTED} | `/explain` begins with the app in question; `freno status` shows the rest |
+            | pairs of app and store in `freno_turn_workers` and `freno_turn_limit` | {server.features.metrics.TurnMetricsCollector#MAX_PAIRS} | the alphabetically last are left out |
+            | series of `freno_app_wait_seconds_total` | {server.counters.WaitMeter#MAX_SERIES} | the series that has not grown for the longest time is dropped |
             | throttles of a group | {core.rules.Rules#MAX_THROTTLES}, of which the last {core.rules.Rules#RESERVED_FOR_FULL_THROTTLES} are reserved for throttles that hold an app completely, on all stores | the command is refused |
             | exemptions of a group | {core.rules.Rules#MAX_EXEMPTIONS} | the command is refused |
             | pauses of a group | {core.rules.Rules#MAX_PAUSES} | the command is refused |

@@ -87,6 +87,11 @@ public final class AppName {
                 .toList();
     }
 
+    /** Returns whether {@code name} is the app's own name, or a more general name such as {@link #ALL}. */
+    public static boolean covers(String name, String app) {
+        return selfAndAncestors(app).contains(normalize(name));
+    }
+
     /** Returns the parent of a normalized app name, such as {@code a} for {@code a:b}, or null for {@link #ALL}. */
     static @Nullable String parentOf(String name) {
         if (name.equals(ALL)) {

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -47,7 +48,9 @@ public final class CheckCounters {
     /** How often {@link #evictIdleApps} must be called to evict the counters of idle apps. */
     public static final Duration EVICTION_INTERVAL = Duration.ofMinutes(1);
 
-    private static final String OTHER = "other";
+    /** The name under which the apps beyond the limits are counted together. */
+    public static final String OTHER = "other";
+
     private static final String UNKNOWN = "unknown";
     private static final String ANY = "any";
     private static final String EVICTED_APPS = "";
@@ -121,8 +124,18 @@ public final class CheckCounters {
          */
         private final LongAdder allowedUnknownStore = new LongAdder();
 
+        /**
+         * Shows {@link WaitMeter} whether the latest check was refused; null if there was no check since the meter's
+         * last sample. A run of checks with the same reason writes the field once for each sample.
+         */
+        private final AtomicReference<@Nullable CheckVerdict> latestVerdict = new AtomicReference<>();
+
         /** Counts one answered check. */
         public void addChecks(CheckVerdict verdict) {
+            CheckVerdict latest = latestVerdict.get();
+            if (latest == null || latest.reason() != verdict.reason()) {
+                latestVerdict.setRelease(verdict);
+            }
             if (verdict.reason() == CheckReason.NO_SUCH_STORE && verdict.isAllowed()) {
                 allowedUnknownStore.increment();
             } else {
@@ -184,6 +197,25 @@ public final class CheckCounters {
             existing = tallies.get(new AppAndStore(OTHER, key));
         }
         return existing == null ? createCounters(request.app(), key) : existing;
+    }
+
+    /** Returns the names under which an app's checks of a store are counted, even if no check has been answered yet. */
+    AppAndStore admitPair(String app, StoreKey store) {
+        AppAndStore pair = new AppAndStore(app, store);
+        if (!tallies.containsKey(pair) && isBelowCounterLimit(app, store)) {
+            var _ = createCounters(app, store);
+        }
+        return tallies.containsKey(pair) ? pair : new AppAndStore(OTHER, store);
+    }
+
+    /** Reports the latest verdict of each app and store that had a check since the previous call. */
+    void takeLatestVerdicts(BiConsumer<AppAndStore, CheckVerdict> consumer) {
+        tallies.forEach((pair, tally) -> {
+            CheckVerdict latest = tally.latestVerdict.getAndSet(null);
+            if (latest != null) {
+                consumer.accept(pair, latest);
+            }
+        });
     }
 
     /** Returns true if the limits allow separate counters for this app and store. */

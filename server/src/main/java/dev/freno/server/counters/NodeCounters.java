@@ -27,6 +27,7 @@ public final class NodeCounters implements AutoCloseable {
     private final TimeSource moments;
     private final BackgroundWorker worker;
     private final CheckCounters checks;
+    private final WaitMeter waits;
     private final StoreHealthMonitor health;
     private final ProbeMeters probes = new ProbeMeters();
     private final HostHealthCheckMeters hostChecks = new HostHealthCheckMeters();
@@ -46,14 +47,16 @@ public final class NodeCounters implements AutoCloseable {
         this.worker = new BackgroundWorker("freno-counters", moments);
         this.lookedForLeaderNanos = moments.now().nanos();
         this.checks = new CheckCounters(stores);
+        this.waits = new WaitMeter(checks, new WaitCauseFinder(stores, checker, group), moments.now());
         this.health = new StoreHealthMonitor(stores, checker, checks, moments);
         this.recentApps = new RecentApps(moments);
     }
 
-    /** Starts the periodic tasks: health checks, leader sampling and eviction of idle apps. Call this method once. */
+    /** Starts the periodic tasks: health checks, sampling and eviction of idle apps. Call this method once. */
     public void start() {
         worker.runPeriodicallyAfterDelay(StoreHealthMonitor.INTERVAL, () -> health.checkAllStores(moments.now()));
         worker.runPeriodicallyAfterDelay(LEADER_TICK, () -> accumulateTimeWithoutLeader(moments.now()));
+        worker.runPeriodicallyAfterDelay(WaitMeter.INTERVAL, () -> waits.takeSample(moments.now()));
         worker.runPeriodicallyAfterDelay(
                 CheckCounters.EVICTION_INTERVAL,
                 () -> checks.evictIdleApps(moments.now().nanos()));
@@ -92,6 +95,10 @@ public final class NodeCounters implements AutoCloseable {
 
     public CheckCounters checkCounters() {
         return checks;
+    }
+
+    public WaitMeter waitMeter() {
+        return waits;
     }
 
     public ProbeMeters probeMeters() {
@@ -135,6 +142,7 @@ public final class NodeCounters implements AutoCloseable {
     /** Writes all counters of the node to the metrics, except for latencies. */
     public void writeMetrics(MetricWriter metrics) {
         checks.writeMetrics(metrics);
+        waits.writeMetrics(metrics);
         probes.writeMetrics(metrics);
         hostChecks.writeMetrics(metrics);
         http.writeMetrics(metrics);

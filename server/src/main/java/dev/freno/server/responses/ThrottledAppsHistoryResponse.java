@@ -9,9 +9,11 @@ import java.util.List;
  * The response of {@code /history/apps}: each app that had to wait for a store between two ISO 8601 times.
  *
  * @param apps one item for each pair of app and store, the longest total wait first
+ * @param waits the time for each cause, including the waits for turns, the longest first; empty from a node before 1.6
  */
 public record ThrottledAppsHistoryResponse(
-        String from, String to, List<ThrottledAppEntry> apps, List<MissingTimeRange> missing) implements JsonWritable {
+        String from, String to, List<ThrottledAppEntry> apps, List<AppWait> waits, List<MissingTimeRange> missing)
+        implements JsonWritable {
     /** How long one app was refused permission to write to one store. The store is named as {@code type/name}. */
     public record ThrottledAppEntry(String app, String store, AppThrottledTime time) implements JsonWritable {
         static ThrottledAppEntry fromJson(JsonFields json) {
@@ -30,12 +32,13 @@ public record ThrottledAppsHistoryResponse(
                 json.getString("From"),
                 json.getString("To"),
                 json.mapObjectArray("Held", ThrottledAppEntry::fromJson),
+                json.mapObjectArray("Waits", AppWait::fromJson),
                 MissingTimeRange.listFromJson(json));
     }
 
     @Override
     public void write(JsonWriter json) {
-        json.put("From", from).put("To", to).putRecords("Held", apps);
+        json.put("From", from).put("To", to).putRecords("Held", apps).putRecords("Waits", waits);
         MissingTimeRange.writeJsonArray(json, missing);
     }
 }

@@ -1,6 +1,7 @@
 package dev.freno.server.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
@@ -136,7 +137,8 @@ class TurnChecksTest {
     void workerWaitsUntilTheReplicaHasAppliedItsEarlierTurns() {
         var waiting = fillWindow(ARCHIVER);
         assertThat(store.turns().status(now.nanos()))
-                .containsExactly(new TurnStatus("archiver", 0, 1, TurnLimit.REPLICA));
+                .extracting(TurnStatus::app, TurnStatus::running, TurnStatus::waiting, TurnStatus::limit)
+                .containsExactly(tuple("archiver", 0, 1, TurnLimit.REPLICA));
         assertPlain(askPlainly(ARCHIVER), CheckReason.OK);
         assertThat(checker.waitingCheckCounts().count()).isZero();
         recordLag(store, 0);
@@ -287,7 +289,8 @@ class TurnChecksTest {
         assertGranted(askForTurn(ARCHIVER, "w1"));
         var waiting = askForTurn(ARCHIVER, "w2");
         assertThat(store.turns().status(now.nanos()))
-                .containsExactly(new TurnStatus("archiver", 1, 1, TurnLimit.PRIMARY));
+                .extracting(TurnStatus::app, TurnStatus::running, TurnStatus::waiting, TurnStatus::limit)
+                .containsExactly(tuple("archiver", 1, 1, TurnLimit.PRIMARY));
         assertPlain(send(ARCHIVER, new CheckOptions(Duration.ZERO, "w1", true)), CheckReason.OK);
         assertGranted(waiting);
     }

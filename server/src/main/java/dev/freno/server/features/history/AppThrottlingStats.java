@@ -1,9 +1,11 @@
 package dev.freno.server.features.history;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.store.InstanceKey;
+import dev.freno.server.counters.WaitCause;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Statistics of one app whose checks on a store were refused.
@@ -13,44 +15,64 @@ import java.util.Map;
  * @param refused number of refused checks
  * @param allowed number of allowed checks
  * @param reasons number of refused checks by reason
- * @param hosts the hosts that caused the store's refusals, ordered by how long they throttled the app, longest first
- * @param millis total throttled time, as estimated by {@link ThrottledTimeEstimate}
+ * @param millisByCause the throttled time for each cause
  * @param longestMillis longest uninterrupted throttled time
- * @param byRuleMillis the part of the total time that was caused by a rule rather than by the store's state
  */
 public record AppThrottlingStats(
         String app,
         long refused,
         long allowed,
         Map<CheckReason, Long> reasons,
-        List<InstanceKey> hosts,
-        long millis,
-        long longestMillis,
-        long byRuleMillis) {
+        Map<WaitCause, Long> millisByCause,
+        long longestMillis) {
     /** Maximum number of lagging or failing hosts that a report lists as the cause of an app's throttling. */
     static final int MAX_HOSTS = 5;
 
     public AppThrottlingStats {
         reasons = Map.copyOf(reasons);
-        hosts = List.copyOf(hosts);
+        millisByCause = Map.copyOf(millisByCause);
+    }
+
+    /** Returns the total throttled time. */
+    public long millis() {
+        return millisByCause.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    boolean wasThrottled() {
+        return refused > 0 || !millisByCause.isEmpty();
+    }
+
+    /** Returns the hosts that caused the store's refusals, beginning with the host that throttled the app longest. */
+    public List<String> hosts() {
+        return rankCauses(cause -> cause.kind().isRule() ? "" : cause.subject()).stream()
+                .filter(host -> !host.isEmpty())
+                .limit(MAX_HOSTS)
+                .toList();
+    }
+
+    /** Returns the names of the causes, ordered by the sum of the times for each name, longest first. */
+    private List<String> rankCauses(Function<WaitCause, String> toName) {
+        Map<String, Long> millisByName = new TreeMap<>();
+        millisByCause.forEach((cause, millis) -> millisByName.merge(toName.apply(cause), millis, Long::sum));
+        return millisByName.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     String describeLongestWait() {
         String longest = HistorySummary.formatDuration(longestMillis);
-        return longest.equals(HistorySummary.formatDuration(millis)) ? "" : ", " + longest + " at a stretch";
+        return longest.equals(HistorySummary.formatDuration(millis())) ? "" : ", " + longest + " at a stretch";
     }
 
     /**
-     * Describes the main cause of the throttling, such as "mostly by replica-2:3306". Returns an empty string if the
-     * cause is neither a rule nor a known host.
+     * Describes the main cause of the throttling, such as "mostly by replica-2:3306". Empty if no time was counted.
      *
      * @param preposition the preposition to put before the cause, with a trailing space
      */
     public String describeCause(String preposition) {
-        boolean isByRule = 2 * byRuleMillis > millis;
-        boolean isMostly = isByRule ? byRuleMillis < millis : hosts.size() > 1 || byRuleMillis > 0;
-        String what =
-                isByRule ? "a rule" : hosts.isEmpty() ? "" : hosts.getFirst().toString();
-        return what.isEmpty() ? "" : (isMostly ? "mostly " : "") + preposition + what;
+        List<String> names = rankCauses(cause ->
+                cause.kind().isRule() ? "a rule" : cause.subject().isEmpty() ? cause.describe() : cause.subject());
+        return names.isEmpty() ? "" : (names.size() > 1 ? "mostly " : "") + preposition + names.getFirst();
     }
 }

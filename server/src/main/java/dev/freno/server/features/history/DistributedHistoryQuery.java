@@ -5,6 +5,7 @@ import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.http.routes.RouteTable.RouteRequest;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.stores.check.LiveStore;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -63,8 +64,9 @@ record DistributedHistoryQuery(
     }
 
     /** Creates an empty accumulator that sums up how long apps were throttled within the query's time range. */
-    ThrottledTimeAccumulator newThrottledTimeAccumulator(@Nullable ThresholdSimulation simulation) {
-        return new ThrottledTimeAccumulator(fromMillis, toMillis, simulation);
+    ThrottledTimeAccumulator newThrottledTimeAccumulator(@Nullable LiveStore store) {
+        return ThrottledTimeAccumulator.ofMeasuredWaits(
+                fromMillis, toMillis, store == null ? null : store.state().spec());
     }
 
     /**

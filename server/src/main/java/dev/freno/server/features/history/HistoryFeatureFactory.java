@@ -43,6 +43,7 @@ public final class HistoryFeatureFactory implements FeatureFactory {
          */
         private final Map<LiveStore, StoreMetricSampler> samplers = Collections.synchronizedMap(new WeakHashMap<>());
 
+        private final WaitSampler waits = new WaitSampler();
         private @Nullable HistoryRecorder history;
 
         HistoryFeature(NodeComponents node) {
@@ -67,6 +68,7 @@ public final class HistoryFeatureFactory implements FeatureFactory {
                     samples.put(store.key(), sampler.takeSample());
                 }
             }
+            waits.moveWaitsTo(samples);
             return samples;
         }
 
@@ -78,6 +80,10 @@ public final class HistoryFeatureFactory implements FeatureFactory {
         public void addRoutes(RouteTable routes) {
             Path state = node.config().stateDirectory();
             if (isEnabled) {
+                node.counters()
+                        .waitMeter()
+                        .addListener(measured ->
+                                waits.addWaits(measured, node.group().isLeader()));
                 history = HistoryRecorder.start(
                         writer,
                         new HistoryRecorder.HistoryDataSources(

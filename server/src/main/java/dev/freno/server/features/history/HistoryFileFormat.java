@@ -76,8 +76,9 @@ final class HistoryFileFormat {
                 byte[] body = TimeSeriesCodec.encode(store.getValue(), deflater);
                 head.writeUTF(store.getKey());
                 head.writeInt(body.length);
-                head.writeShort(store.getValue().checkCountsByApp().size());
-                for (String app : store.getValue().checkCountsByApp().keySet()) {
+                Set<String> apps = store.getValue().appNames();
+                head.writeShort(apps.size());
+                for (String app : apps) {
                     head.writeDictionaryString(app);
                 }
                 bodies.write(body);

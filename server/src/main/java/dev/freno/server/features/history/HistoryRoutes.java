@@ -2,7 +2,6 @@ package dev.freno.server.features.history;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
-import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.counters.CheckResultCategory;
 import dev.freno.server.http.routes.RouteTable;
@@ -87,7 +86,7 @@ public final class HistoryRoutes {
         ZoneId zone = RequestParameters.parseTimeZone(call.queryParameter("zone"));
         boolean asCsv = isCsvRequested(call);
         return answerHistoryQuery(call, requestPath(call), name, null, STORE_POINTS, groupQuery -> {
-            ThrottledTimeAccumulator tally = groupQuery.newThrottledTimeAccumulator(null);
+            ThrottledTimeAccumulator tally = groupQuery.newThrottledTimeAccumulator(live);
             if (!asCsv) {
                 sumThrottledTimeOfStore(groupQuery, name, live, List.of(tally));
             }
@@ -129,11 +128,7 @@ public final class HistoryRoutes {
     static AppThrottledTime toAppThrottledTime(@Nullable AppThrottlingStats app) {
         return app == null
                 ? new AppThrottledTime(0, 0, List.of(), "")
-                : new AppThrottledTime(
-                        app.millis(),
-                        app.longestMillis(),
-                        app.hosts().stream().map(InstanceKey::toString).toList(),
-                        app.describeCause("by "));
+                : new AppThrottledTime(app.millis(), app.longestMillis(), app.hosts(), app.describeCause("by "));
     }
 
     static String storeName(RouteRequest call) {
@@ -259,20 +254,18 @@ public final class HistoryRoutes {
     List<HistoryMerger.HistoryGap> sumThrottledTimeOfAllStores(
             DistributedHistoryQuery groupQuery, int batchSteps, Map<String, ThrottledTimeAccumulator> tallies)
             throws RequestRejectedException {
-        Map<String, Set<String>> watchOnly = new HashMap<>();
-        node.stores()
-                .allStores()
-                .forEach(store -> watchOnly.put(store.key().toString(), nonThrottlingMetricNames(store)));
+        Map<String, LiveStore> stores = new HashMap<>();
+        node.stores().allStores().forEach(store -> stores.put(store.key().toString(), store));
         return groupQuery.scanInBatches(batchSteps, segment -> {
             segment.seriesByStore()
                     .keySet()
-                    .forEach(name ->
-                            tallies.computeIfAbsent(name, added -> groupQuery.newThrottledTimeAccumulator(null)));
+                    .forEach(name -> tallies.computeIfAbsent(
+                            name, added -> groupQuery.newThrottledTimeAccumulator(stores.get(name))));
             // Also process stores that have no data in this part of the history: an app that was refused earlier may
             // still be waiting, and that time counts as throttled.
             tallies.forEach((name, tally) -> {
                 StoreTimeSeries series = segment.seriesOfStore(name);
-                series.setNonThrottlingMetrics(watchOnly.getOrDefault(name, Set.of()));
+                series.setNonThrottlingMetrics(nonThrottlingMetricNames(stores.get(name)));
                 tally.addHistory(segment.timeAxis(), series);
             });
         });

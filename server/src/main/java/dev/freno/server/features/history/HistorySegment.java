@@ -95,7 +95,7 @@ public final class HistorySegment {
     HistorySegment filterByQuery(HistoryRecorder.HistoryQuery query) {
         HistorySegment part = new HistorySegment(steps, uptimeRanges, leadershipRanges, budget);
         stores.forEach((name, series) -> {
-            if (query.matchesStore(name, series.checkCountsByApp().keySet())) {
+            if (query.matchesStore(name, series.appNames())) {
                 part.putStoreSeries(
                         name, query.app() == null ? series : series.filterByApp(query.app(), !query.includesHosts()));
             }

@@ -68,7 +68,7 @@ public final class HistorySummary {
             ZoneId zone,
             Function<String, @Nullable String> units) {
         List<AppThrottlingStats> throttledApps = tally.throttledApps();
-        String apps = store.checkCountsByApp().isEmpty()
+        String apps = store.appNames().isEmpty()
                 ? " No app asked."
                 : throttledApps.isEmpty()
                         ? " No app was held."

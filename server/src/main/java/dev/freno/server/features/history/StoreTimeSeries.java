@@ -9,12 +9,13 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time series of one store: its metrics, the values of its hosts, and the check counts of its apps. Not
+ * The time series of one store: its metrics, the values of its hosts, and the checks and waits of its apps. Not
  * thread-safe.
  */
 public final class StoreTimeSeries {
@@ -28,6 +29,7 @@ public final class StoreTimeSeries {
     private final Map<String, @Nullable MetricCheckResult[]> metrics = new LinkedHashMap<>();
     private final Map<HostMetric, float[]> hosts = new LinkedHashMap<>();
     private final Map<String, Map<CheckReason, int[]>> apps = new LinkedHashMap<>();
+    private final WaitTimeSeries waits;
     private Set<String> watchOnlyMetrics = Set.of();
 
     /** Identifies one metric of one host. */
@@ -41,18 +43,29 @@ public final class StoreTimeSeries {
         private int metrics;
         private int hosts;
         private int counts;
+        private int waits;
 
         /**
          * Creates a budget with a limit for each kind of time series.
          *
          * @param metrics maximum number of series of store metrics
          * @param hosts maximum number of series of host values, one for each host and metric
-         * @param counts maximum number of series of check counts, one for each app, store and reason
+         * @param counts maximum number of series of check counts, one for each app, store and reason. Half as
+         *     many series of waits are allowed, which are twice as large
          */
         TimeSeriesLimit(int metrics, int hosts, int counts) {
             this.metrics = metrics;
             this.hosts = hosts;
             this.counts = counts;
+            this.waits = counts / 2;
+        }
+
+        private boolean reserveWaitSeries() {
+            if (waits == 0) {
+                return false;
+            }
+            waits--;
+            return true;
         }
 
         /** Returns an unlimited budget of time series, for data whose size is already limited by its source. */
@@ -64,6 +77,7 @@ public final class StoreTimeSeries {
     StoreTimeSeries(int steps, TimeSeriesLimit budget) {
         this.steps = steps;
         this.budget = budget;
+        this.waits = new WaitTimeSeries(steps, budget::reserveWaitSeries);
     }
 
     static StoreTimeSeries createForSingleSample() {
@@ -86,6 +100,17 @@ public final class StoreTimeSeries {
     /** Returns the time series of check counts, by app and by the check's result, such as OK or THRESHOLD_EXCEEDED. */
     public Map<String, Map<CheckReason, int[]>> checkCountsByApp() {
         return Collections.unmodifiableMap(apps);
+    }
+
+    WaitTimeSeries waits() {
+        return waits;
+    }
+
+    /** Returns the apps that have answered checks or waits. */
+    Set<String> appNames() {
+        Set<String> names = new LinkedHashSet<>(apps.keySet());
+        names.addAll(waits.seriesByApp().keySet());
+        return names;
     }
 
     /** Sets the names of the metrics that are only monitored, and never cause a check to be refused. */
@@ -155,7 +180,10 @@ public final class StoreTimeSeries {
     }
 
     boolean isEmpty() {
-        return metrics.isEmpty() && hosts.isEmpty() && apps.isEmpty();
+        return metrics.isEmpty()
+                && hosts.isEmpty()
+                && apps.isEmpty()
+                && waits.seriesByApp().isEmpty();
     }
 
     /**
@@ -172,6 +200,7 @@ public final class StoreTimeSeries {
         if (checks != null) {
             filtered.apps.put(app, checks);
         }
+        waits.shareApp(app, filtered.waits);
         return filtered;
     }
 
@@ -235,10 +264,11 @@ public final class StoreTimeSeries {
     }
 
     /**
-     * Adds the check counts of one time step of another store history, spread evenly over {@code count} time steps of
-     * this one. For example, 20 checks in ten seconds become 2 checks in each second.
+     * Adds the check counts and waits of one time step of another store history, spread evenly over {@code count} time
+     * steps of this one. For example, 20 checks in ten seconds become 2 checks in each second.
      */
     void mergeCheckCounts(int first, int count, StoreTimeSeries other, int from) {
+        waits.mergeStep(first, count, other.waits, from);
         other.apps.forEach((app, reasons) -> reasons.forEach((reason, counts) -> {
             long checks = counts[from];
             for (int i = 0; checks > 0 && i < count; i++) {

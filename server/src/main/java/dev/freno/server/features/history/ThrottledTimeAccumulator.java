@@ -2,8 +2,12 @@ package dev.freno.server.features.history;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
-import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreSpec;
 import dev.freno.server.counters.CheckResultCategory;
+import dev.freno.server.counters.WaitCause;
+import dev.freno.server.responses.AppWait;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -13,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sums up how long each app was throttled on one store. The history is added in chronological batches, so that only one
- * batch has to be in memory. Not thread-safe.
+ * batch has to be in memory. The time is estimated from the counts of checks for the steps that a release before 1.6 has
+ * recorded, and in a simulation. Not thread-safe.
  */
 public final class ThrottledTimeAccumulator {
     /** Maximum number of apps tracked for one store; further apps are ignored. */
@@ -22,45 +27,50 @@ public final class ThrottledTimeAccumulator {
     private final long fromMillis;
     private final long toMillis;
     private final @Nullable ThresholdSimulation simulation;
-    private final Map<String, AppThrottlingTotals> apps = new HashMap<>();
+    private final boolean usesMeasuredWaits;
+    private final @Nullable StoreSpec spec;
+    private final Map<String, AppWaitTotals> apps = new HashMap<>();
     private long firstRecordMillis = Long.MAX_VALUE;
     private long refusedMillis;
     private long missingValueMillis;
 
-    /** The running totals of one app's checks and throttled time. */
-    private static final class AppThrottlingTotals {
-        ThrottledTimeEstimate time = ThrottledTimeEstimate.NONE;
-        long allowed;
-        final Map<CheckReason, Long> refused = new EnumMap<>(CheckReason.class);
-        final Map<InstanceKey, Long> hosts = new HashMap<>();
-
-        /**
-         * Whether the app's latest refused check was refused by a rule, rather than because of lag or another metric.
-         */
-        boolean isByRule;
-
-        @Nullable InstanceKey host;
-
-        long byRuleMillis;
-    }
-
     /**
-     * Creates an accumulator that sums up how long each app was throttled within a time range.
+     * Creates an accumulator that estimates all times, so that the results for two thresholds can be compared.
      *
      * @param fromMillis start of the counted range; earlier steps in a batch are ignored
      * @param simulation another threshold to simulate, or null to count what really happened
      */
     public ThrottledTimeAccumulator(long fromMillis, long toMillis, @Nullable ThresholdSimulation simulation) {
+        this(fromMillis, toMillis, simulation, false, null);
+    }
+
+    private ThrottledTimeAccumulator(
+            long fromMillis,
+            long toMillis,
+            @Nullable ThresholdSimulation simulation,
+            boolean usesMeasuredWaits,
+            @Nullable StoreSpec spec) {
         this.fromMillis = fromMillis;
         this.toMillis = toMillis;
         this.simulation = simulation;
+        this.usesMeasuredWaits = usesMeasuredWaits;
+        this.spec = spec;
+    }
+
+    /**
+     * Creates an accumulator that uses the measured waits wherever the history has them.
+     *
+     * @param spec provides the units of the metrics; null if the store is no longer configured
+     */
+    static ThrottledTimeAccumulator ofMeasuredWaits(long fromMillis, long toMillis, @Nullable StoreSpec spec) {
+        return new ThrottledTimeAccumulator(fromMillis, toMillis, null, true, spec);
     }
 
     /** Adds the next chronological part of the store's history to each app's throttled time. */
     public void addHistory(TimeAxis steps, StoreTimeSeries store) {
-        store.checkCountsByApp().keySet().stream()
+        store.appNames().stream()
                 .filter(app -> apps.size() < MAX_APPS)
-                .forEach(app -> apps.computeIfAbsent(app, added -> new AppThrottlingTotals()));
+                .forEach(app -> apps.computeIfAbsent(app, added -> new AppWaitTotals()));
         for (int i = 0; i < steps.count(); i++) {
             long millis =
                     Math.min(steps.stepStartMillis(i + 1), toMillis) - Math.max(steps.stepStartMillis(i), fromMillis);
@@ -81,49 +91,53 @@ public final class ThrottledTimeAccumulator {
             missingValueMillis +=
                     StoreTimeSeries.isThrottlingState(worst) && !worst.reason().hasMeasuredValue() ? millis : 0;
         }
-        InstanceKey ofStore = worst != null && StoreTimeSeries.isThrottlingState(worst) ? worst.host() : null;
-        InstanceKey host = simulated.host() == null ? ofStore : simulated.host();
-        apps.forEach((name, app) ->
-                addHistory(app, store.checkCountsByApp().getOrDefault(name, Map.of()), step, millis, simulated, host));
+        MetricCheckResult finding = simulated.host() != null
+                ? new MetricCheckResult(
+                        MetricSpec.DEFAULT_NAME, CheckReason.THRESHOLD_EXCEEDED, 0, 0, simulated.host(), 0, null)
+                : StoreTimeSeries.isThrottlingState(worst) ? worst : null;
+        AppWaitTotals.Step part = new AppWaitTotals.Step(step, atMillis, millis);
+        apps.forEach((name, app) -> addStepOfApp(name, app, store, part, simulated.effect(), finding));
     }
 
-    private static void addHistory(
-            AppThrottlingTotals app,
-            Map<CheckReason, int[]> checks,
-            int step,
-            long millis,
-            ThresholdSimulation.SimulatedStep simulated,
-            @Nullable InstanceKey host) {
+    private void addStepOfApp(
+            String name,
+            AppWaitTotals app,
+            StoreTimeSeries store,
+            AppWaitTotals.Step step,
+            ThresholdSimulation.SimulatedCheckOutcome effect,
+            @Nullable MetricCheckResult finding) {
+        Map<CheckReason, Long> refusals = new EnumMap<>(CheckReason.class);
         long refused = 0;
         long allowed = 0;
-        boolean isByStore = false;
-        for (Map.Entry<CheckReason, int[]> counted : checks.entrySet()) {
-            int count = counted.getValue()[step];
-            if (count > 0) {
-                CheckReason reason = simulatedCheckResult(counted.getKey(), simulated.effect());
-                CheckResultCategory answer = CheckResultCategory.of(reason);
-                if (answer == CheckResultCategory.ALLOWED) {
-                    allowed += count;
-                } else {
-                    refused += count;
-                    isByStore |= answer == CheckResultCategory.REFUSED_BY_STORE;
-                    app.refused.merge(reason, (long) count, Long::sum);
-                }
+        for (Map.Entry<CheckReason, int[]> counted :
+                store.checkCountsByApp().getOrDefault(name, Map.of()).entrySet()) {
+            long count = counted.getValue()[step.index()];
+            CheckReason reason = simulatedCheckResult(counted.getKey(), effect);
+            if (CheckResultCategory.of(reason) == CheckResultCategory.ALLOWED) {
+                allowed += count;
+            } else if (count > 0) {
+                refused += count;
+                refusals.merge(reason, count, Long::sum);
             }
         }
-        app.allowed += allowed;
-        if (refused > 0) {
-            app.isByRule = !isByStore;
-            app.host = isByStore ? host : null;
+        app.addChecks(refusals, allowed);
+
+        if (usesMeasuredWaits && store.waits().isMeasuredForApp(step.index(), name)) {
+            app.addMeasuredStep(step, store.waits().seriesByApp().getOrDefault(name, Map.of()), allowed > 0);
+        } else {
+            WaitCause cause = refused == 0 ? null : estimateCause(refusals, finding);
+            app.addEstimatedStep(step, refused, allowed, cause, finding == null ? 0 : finding.value());
         }
-        ThrottledTimeEstimate before = app.time;
-        app.time = before.addTimeStep(millis, refused, allowed);
-        long held = app.time.millis() - before.millis();
-        if (app.isByRule) {
-            app.byRuleMillis += held;
-        } else if (held > 0 && app.host != null) {
-            app.hosts.merge(app.host, held, Long::sum);
-        }
+    }
+
+    private WaitCause estimateCause(Map<CheckReason, Long> refusals, @Nullable MetricCheckResult finding) {
+        CheckReason mostFrequent = Collections.max(refusals.entrySet(), Map.Entry.comparingByValue())
+                .getKey();
+        // While the store refuses every app, a higher priority would not help.
+        return WaitCause.ofRefusal(
+                mostFrequent == CheckReason.LOW_PRIORITY && finding != null ? finding.reason() : mostFrequent,
+                finding,
+                spec);
     }
 
     private static CheckReason simulatedCheckResult(
@@ -157,8 +171,8 @@ public final class ThrottledTimeAccumulator {
     /** Returns the apps that were throttled, ordered by throttled time, longest first. */
     public List<AppThrottlingStats> throttledApps() {
         return apps.entrySet().stream()
-                .map(app -> toAppStats(app.getKey(), app.getValue()))
-                .filter(app -> app.refused() > 0)
+                .map(app -> app.getValue().summarizeRefusals(app.getKey()))
+                .filter(AppThrottlingStats::wasThrottled)
                 .sorted(Comparator.comparingLong(AppThrottlingStats::millis)
                         .thenComparingLong(AppThrottlingStats::refused)
                         .reversed()
@@ -168,28 +182,15 @@ public final class ThrottledTimeAccumulator {
 
     /** Returns the statistics of one app, or null if the app was never throttled. */
     public @Nullable AppThrottlingStats statsOfApp(String name) {
-        AppThrottlingTotals app = apps.get(name);
-        AppThrottlingStats held = app == null ? null : toAppStats(name, app);
-        return held == null || held.refused() == 0 ? null : held;
+        AppWaitTotals app = apps.get(name);
+        AppThrottlingStats held = app == null ? null : app.summarizeRefusals(name);
+        return held == null || !held.wasThrottled() ? null : held;
     }
 
-    private static AppThrottlingStats toAppStats(String name, AppThrottlingTotals app) {
-        List<InstanceKey> longestFirst = app.hosts.entrySet().stream()
-                .sorted(Map.Entry.<InstanceKey, Long>comparingByValue()
-                        .reversed()
-                        .thenComparing(Map.Entry.comparingByKey()))
-                .limit(AppThrottlingStats.MAX_HOSTS)
-                .map(Map.Entry::getKey)
+    /** Returns the time that each app has waited for each cause. */
+    List<AppWait> listWaits(String store) {
+        return apps.entrySet().stream()
+                .flatMap(app -> app.getValue().listWaits(app.getKey(), store).stream())
                 .toList();
-        long refused = app.refused.values().stream().mapToLong(Long::longValue).sum();
-        return new AppThrottlingStats(
-                name,
-                refused,
-                app.allowed,
-                app.refused,
-                longestFirst,
-                app.time.millis(),
-                app.time.longestMillis(),
-                app.byRuleMillis);
     }
 }

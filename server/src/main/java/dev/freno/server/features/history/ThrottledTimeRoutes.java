@@ -1,11 +1,13 @@
 package dev.freno.server.features.history;
 
+import dev.freno.core.rules.AppName;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.http.routes.RouteTable.RouteRequest;
 import dev.freno.server.http.wire.HttpAnswer;
 import dev.freno.server.http.wire.RequestParameters;
 import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.responses.AppWait;
 import dev.freno.server.responses.ThresholdSimulationResponse;
 import dev.freno.server.responses.ThresholdSimulationResponse.SimulatedApp;
 import dev.freno.server.responses.ThrottledAppsHistoryResponse;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -38,8 +41,9 @@ public final class ThrottledTimeRoutes {
         return Instant.ofEpochMilli(epochMillis).toString();
     }
 
-    /** Handles {@code /history/apps}: lists every throttled app on every store. */
+    /** Handles {@code /history/apps}: lists the waits of all apps, or of the parameter {@code app} and its parts. */
     public HttpAnswer listThrottledApps(RouteRequest call) throws RequestRejectedException {
+        String selected = Objects.requireNonNullElse(call.queryParameter("app"), AppName.ALL);
         return history.answerHistoryQuery(call, HistoryRoutes.requestPath(call), null, null, 1, groupQuery -> {
             Map<String, ThrottledTimeAccumulator> tallies = new TreeMap<>();
             List<HistoryMerger.HistoryGap> gaps = history.sumThrottledTimeOfAllStores(
@@ -49,11 +53,18 @@ public final class ThrottledTimeRoutes {
                 tallies.forEach((store, tally) -> tally.throttledApps()
                         .forEach(app -> apps.add(
                                 new ThrottledAppEntry(app.app(), store, HistoryRoutes.toAppThrottledTime(app)))));
+                apps.removeIf(app -> !AppName.covers(selected, app.app()));
                 apps.sort(Comparator.comparingLong(app -> -app.time().totalMillis()));
+                List<AppWait> waits = tallies.entrySet().stream()
+                        .flatMap(store -> store.getValue().listWaits(store.getKey()).stream())
+                        .filter(wait -> AppName.covers(selected, wait.app()))
+                        .sorted(Comparator.comparingLong(AppWait::millis).reversed())
+                        .toList();
                 return HttpAnswer.json(new ThrottledAppsHistoryResponse(
                         formatTime(groupQuery.fromMillis()),
                         formatTime(groupQuery.toMillis()),
                         apps,
+                        waits,
                         HistoryRoutes.toMissingTimeRanges(gaps)));
             });
         });
@@ -87,8 +98,10 @@ public final class ThrottledTimeRoutes {
                 live.state().spec());
         String path = "/history/stores/" + HistoryRoutes.requestPath(call).substring("/what-if/".length());
         return history.answerHistoryQuery(call, path, name, null, 1, groupQuery -> {
-            ThrottledTimeAccumulator recorded = groupQuery.newThrottledTimeAccumulator(null);
-            ThrottledTimeAccumulator simulated = groupQuery.newThrottledTimeAccumulator(simulation);
+            ThrottledTimeAccumulator recorded =
+                    new ThrottledTimeAccumulator(groupQuery.fromMillis(), groupQuery.toMillis(), null);
+            ThrottledTimeAccumulator simulated =
+                    new ThrottledTimeAccumulator(groupQuery.fromMillis(), groupQuery.toMillis(), simulation);
             List<HistoryMerger.HistoryGap> gaps =
                     HistoryRoutes.sumThrottledTimeOfStore(groupQuery, name, live, List.of(recorded, simulated));
             ThresholdSimulationResult result =

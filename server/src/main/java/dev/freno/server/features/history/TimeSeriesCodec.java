@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * metric count      | for each: name, then the reasons, hosts, values, thresholds and loads of all steps
  * host series count | for each: host, metric, values
- * check series count | for each: app, reason, counts
+ * check series count | for each: app, reason, counts; or a series of {@link WaitSeriesCodec}
  * </pre>
  */
 final class TimeSeriesCodec {
@@ -72,9 +72,18 @@ final class TimeSeriesCodec {
                     out.writeFloat(reduceFloatPrecision(value));
                 }
             }
-            out.writeInt(series.checkCountsByApp().values().stream()
-                    .mapToInt(Map::size)
-                    .sum());
+            List<WaitSeriesCodec.LabelledSeries> waits = WaitSeriesCodec.encode(series.waits());
+            out.writeInt(waits.size()
+                    + series.checkCountsByApp().values().stream()
+                            .mapToInt(Map::size)
+                            .sum());
+            for (WaitSeriesCodec.LabelledSeries wait : waits) {
+                out.writeDictionaryString(wait.app());
+                out.writeDictionaryString(wait.label());
+                for (int i = 0; i < series.waits().stepCount(); i++) {
+                    out.writeInt(wait.numberOfStep().applyAsInt(i));
+                }
+            }
             for (Map.Entry<String, Map<CheckReason, int[]>> app :
                     series.checkCountsByApp().entrySet()) {
                 for (Map.Entry<CheckReason, int[]> checks : app.getValue().entrySet()) {
@@ -140,14 +149,7 @@ final class TimeSeriesCodec {
                 }
             }
             for (int left = in.readInt(); left > 0; left--) {
-                String app = in.readNonNullString();
-                CheckReason reason = REASONS.get(in.readNonNullString());
-                for (int i = 0; i < steps; i++) {
-                    int count = in.readInt();
-                    if (reason != null && count > 0) {
-                        series.addDataPoint(i, app, reason, count);
-                    }
-                }
+                readCountsOrWaits(series, steps, in);
             }
             if (in.read() >= 0) {
                 // Reading to the end of the compressed stream also verifies the stream's checksum.
@@ -157,6 +159,26 @@ final class TimeSeriesCodec {
             throw new IOException("not what was written: " + e.getMessage(), e);
         }
         return series;
+    }
+
+    private static void readCountsOrWaits(StoreTimeSeries series, int steps, DictionaryInputStream in)
+            throws IOException {
+        String app = in.readNonNullString();
+        String label = in.readNonNullString();
+        int[] numbers = new int[steps];
+        for (int i = 0; i < steps; i++) {
+            numbers[i] = in.readInt();
+        }
+        CheckReason reason = REASONS.get(label);
+        if (reason == null) {
+            WaitSeriesCodec.decode(app, label, numbers, series.waits());
+            return;
+        }
+        for (int i = 0; i < steps; i++) {
+            if (numbers[i] > 0) {
+                series.addDataPoint(i, app, reason, numbers[i]);
+            }
+        }
     }
 
     private static void readMetricStates(StoreTimeSeries series, String metric, int steps, DictionaryInputStream in)

@@ -241,6 +241,7 @@ final class EventJournal implements AutoCloseable {
      *
      * @param fromMillis start of the range in epoch milliseconds, inclusive
      * @param toMillis end of the range, exclusive
+     * @param refusingStores the stores whose refusals match {@code app}, as {@code type/name}
      * @param store {@code type/name}, or the name alone
      * @param hosts the lower-case names of the store's hosts, with and without port, so that skip-host events match the
      *     store
@@ -250,24 +251,31 @@ final class EventJournal implements AutoCloseable {
             long fromMillis,
             long toMillis,
             @Nullable String app,
+            Set<String> refusingStores,
             @Nullable String store,
             Set<String> hosts,
             @Nullable EventTopic topic,
             int limit) {
         EventQuery withHostFilter(Set<String> names) {
-            return new EventQuery(fromMillis, toMillis, app, store, names, topic, limit);
+            return new EventQuery(fromMillis, toMillis, app, refusingStores, store, names, topic, limit);
         }
 
         private boolean matches(EventEntry entry) {
             return entry.timestampMillis() >= fromMillis
                     && entry.timestampMillis() < toMillis
                     && (topic == null || topic == entry.topic())
-                    && (app == null || isSameApp(app, entry.app()))
+                    && (app == null || concernsApp(entry, app))
                     && (store == null || concernsStore(entry, store));
         }
 
-        private static boolean isSameApp(String requested, @Nullable String actual) {
-            return actual != null && AppName.normalize(actual).equals(AppName.normalize(requested));
+        /** The rules for {@code all}, {@code batch} and {@code batch:archive} all concern the app {@code batch}. */
+        private boolean concernsApp(EventEntry entry, String requested) {
+            String ofRule = entry.app();
+            return ofRule == null
+                    ? entry.topic() == EventTopic.STORES
+                            && entry.store() != null
+                            && refusingStores.contains(entry.store())
+                    : AppName.covers(ofRule, requested) || AppName.covers(requested, ofRule);
         }
 
         /**

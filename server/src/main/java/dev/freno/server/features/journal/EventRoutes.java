@@ -64,10 +64,22 @@ final class EventRoutes {
                 range.fromMillis(),
                 range.toMillis(),
                 call.queryParameter("app"),
+                addRequiredStores(call.queryParameterOfAnyLength("refusals")),
                 call.queryParameterOfAnyLength("store"),
                 Set.of(),
                 topic == null ? null : parseTopic(topic),
                 RequestParameters.parseCount(call.queryParameter("limit"), DEFAULT_LIMIT, MAX_LIMIT, "a limit"));
+    }
+
+    /** Returns the stores of a comma-separated list, and the stores whose lag makes those stores refuse writes. */
+    private Set<String> addRequiredStores(@Nullable String list) {
+        Set<String> names = new HashSet<>(list == null ? List.of() : List.of(list.split(",")));
+        for (LiveStore store : node.stores().allStores()) {
+            if (names.contains(store.key().toString())) {
+                node.stores().requiredStores(store).keySet().forEach(required -> names.add(required.toString()));
+            }
+        }
+        return names;
     }
 
     private static EventTopic parseTopic(String text) throws RequestRejectedException {

@@ -8,6 +8,7 @@ import dev.freno.server.counters.CheckCounters;
 import dev.freno.server.counters.CheckCounters.CheckCountCallback;
 import dev.freno.server.counters.CheckResultCategory;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.AppAtWork;
 import dev.freno.server.stores.check.WaitingCheckCounts;
 import java.time.Duration;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -75,6 +77,9 @@ final class RecentCheckStatistics {
 
         /** Number of the app's pending checks that wait for the store to allow writes. */
         private int waiting;
+
+        /** Null if the app is no longer at work. */
+        private @Nullable AppAtWork work;
 
         private static long sum(long[] steps, int from, int to) {
             return Arrays.stream(steps, from, to).sum();
@@ -158,6 +163,12 @@ final class RecentCheckStatistics {
                 }));
     }
 
+    /** Records what the apps are doing, including those whose first check still waits for its answer. */
+    void recordAppsAtWork(Map<StoreKey, List<AppAtWork>> atWork) {
+        apps.values().forEach(stores -> stores.values().forEach(tally -> tally.work = null));
+        atWork.forEach((store, all) -> all.forEach(work -> checkCountsFor(work.app(), store).work = work));
+    }
+
     void startNextInterval() {
         readCheckCounters();
         recordedSteps = Math.min(recordedSteps + 1, STEPS);
@@ -186,6 +197,7 @@ final class RecentCheckStatistics {
             List<?> changeKey = now.entrySet().stream()
                     .map(each -> List.of(
                             each.getKey(),
+                            Optional.ofNullable(checkCountsFor(app, each.getKey()).work),
                             Arrays.stream(each.getValue())
                                     .map(count -> Math.round(10 * Math.log1p((double) count)))
                                     .boxed()
@@ -193,12 +205,18 @@ final class RecentCheckStatistics {
                     .toList();
             snapshot.apps.putJsonFragment(app, changeKey, () -> {
                 JsonWriter json = JsonWriter.startObject().put("Name", app).openArray("Now");
-                now.forEach((store, counts) -> json.openObject()
-                        .put("Store", store.toString())
-                        .put("Allowed", counts[0])
-                        .put("RefusedByRule", counts[1])
-                        .put("RefusedByStore", counts[2])
-                        .closeObject());
+                now.forEach((store, counts) -> {
+                    json.openObject()
+                            .put("Store", store.toString())
+                            .put("Allowed", counts[0])
+                            .put("RefusedByRule", counts[1])
+                            .put("RefusedByStore", counts[2]);
+                    AppAtWork work = checkCountsFor(app, store).work;
+                    if (work != null) {
+                        json.putRecord(AppAtWork.FIELD, work);
+                    }
+                    json.closeObject();
+                });
                 return json.closeArray().closeObject().text();
             });
         });

@@ -258,6 +258,7 @@ final class WebPageSnapshotBuilder {
         addNodeAndLeaderStatus(hasLeader ? leader : null, hasLeader ? leaderSince : null, noLeaderSince);
         addGroupMembers(others);
         addStores();
+        checks.recordAppsAtWork(node.counters().waitMeter().listAppsAtWork());
         checks.addCheckRatesToWebPage(snapshot);
         events.recentEvents().forEach(snapshot::addEvent);
     }

@@ -2,6 +2,7 @@ package dev.freno.server.features.metrics;
 
 import dev.freno.server.counters.CheckCounters;
 import dev.freno.server.counters.HostHealthCheckMeters;
+import dev.freno.server.counters.WaitMeter;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -27,7 +28,9 @@ final class MetricCatalog {
             freno_turn_workers | app, store, state | | Workers that have a turn (running) or wait for a turn (waiting), \
             for at most %d pairs of app and store. Waiting is normal. Only the leader has these series.
             freno_turn_limit | app, store, limit | | Always 1; the label limit names what sets the pace of an app that \
-            takes turns: REPLICA, PRIMARY, PRIORITY (apps of higher priority) or NONE.
+            takes turns: REPLICA, PRIMARY, PRIORITY (apps of higher priority), RULE or NONE.
+            freno_app_wait_seconds_total | app, store, cause | | Time that the app's average worker has waited, by \
+            cause, such as LAG, THROTTLE, PAUSE, TURN_REPLICA or NO_LEADER. At most %d series.
             freno_store_value | store, metric | aggregated.mysql.<store> | The value that checks compare with \
             the threshold: the highest among the store's hosts, not counting skipped or ignored hosts. \
             NaN if there is no fresh value.
@@ -62,6 +65,7 @@ final class MetricCatalog {
             freno_throttle_set_timestamp_seconds | app, store_name | | When the throttle was last set, in Unix time.
             freno_throttle_end_timestamp_seconds | app, store_name | | When the throttle expires, in Unix time; +Inf \
             if it never expires.
+            freno_pauses | | | Pauses in force.
             freno_exemptions | | exemptions | Exemptions in force: apps that may write although a store is behind.
             freno_exemption_end_timestamp_seconds | app, store_name | | When the exemption ends, in Unix time.
             freno_skipped_hosts | | skipped-hosts | Hosts skipped by operators.
@@ -98,6 +102,7 @@ final class MetricCatalog {
                     CheckCounters.MAX_APPS,
                     CheckCounters.MAX_PAIRS,
                     TurnMetricsCollector.MAX_PAIRS,
+                    WaitMeter.MAX_SERIES,
                     StoreMetricsCollector.MAX_HOSTS,
                     HostHealthCheckMeters.MAX_STATUSES,
                     MetricsExporter.MAX_RULES);

@@ -162,6 +162,7 @@ final class MetricsExporter implements NodeFeature {
         List<Throttle> throttles = rules.throttles();
         List<Exemption> exemptions = rules.exemptions();
         metrics.addSample("freno_throttles", throttles.size());
+        metrics.addSample("freno_pauses", rules.pauses().size());
         metrics.addSample("freno_exemptions", exemptions.size());
         metrics.addSample("freno_skipped_hosts", rules.skippedHosts().size());
         for (Throttle rule :

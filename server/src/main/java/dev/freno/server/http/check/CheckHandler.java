@@ -4,6 +4,7 @@ import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.AccessLevel;
+import dev.freno.server.counters.WaitMeter;
 import dev.freno.server.http.nodes.ForwardingProtocol;
 import dev.freno.server.http.nodes.LeaderForwarder;
 import dev.freno.server.http.nodes.LeaderForwarder.ForwardingResult;
@@ -74,8 +75,13 @@ public final class CheckHandler {
                     .onSuccess(done -> timer.finishSample(startNanos));
         }
         context.client().suspendIdleTimeout();
+        WaitMeter waits = node.counters().waitMeter();
+        waits.openCheck(check);
         return answerCheck(check, options, checker.newConstantRandomGenerator(), untilNanos, false, context)
-                .onComplete(done -> context.client().resumeIdleTimeout());
+                .onComplete(done -> {
+                    waits.closeCheck(check);
+                    context.client().resumeIdleTimeout();
+                });
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.freno.server.http.wire;
 
+import dev.freno.core.check.CheckRequest;
+import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.access.AccessControl;
@@ -13,6 +15,7 @@ import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.turn.TurnStatus;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,8 +48,17 @@ public record NodeComponents(
             return List.of();
         }
         return store.turns().status(checker.now().nanos()).stream()
-                .map(app -> new AppWorkers(
-                        app.app(), app.running(), app.waiting(), app.limit().name()))
+                .map(app -> new AppWorkers(app.app(), app.running(), app.waiting(), nameLimit(app, store.key())))
                 .toList();
+    }
+
+    /** A throttle or a pause withholds turns before any limit of the turns applies. */
+    private String nameLimit(TurnStatus app, StoreKey store) {
+        CheckRequest check = CheckRequest.forWriteCheck(app.app(), store.type(), store.name());
+        long nowMillis = checker.now().epochMillis();
+        Throttle throttle = check.findThrottle(group.rules(), nowMillis);
+        boolean isHeld =
+                (throttle != null && throttle.ratio() > 0) || check.findPause(group.rules(), nowMillis) != null;
+        return isHeld ? "RULE" : app.limit().name();
     }
 }

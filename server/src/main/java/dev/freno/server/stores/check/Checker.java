@@ -397,6 +397,16 @@ public final class Checker {
         return new CheckExplanation(request, evidence, decide(request, evidence, NEVER_THROTTLED), rule, exemption);
     }
 
+    /**
+     * Returns the verdict that keeps a waiting check from an answer now, without side effects. A throttle with a ratio is
+     * named only while it withholds turns, and if nothing else refuses the check.
+     */
+    public CheckVerdict previewWaitingCheck(CheckRequest request, Moment now) {
+        CheckInputs evidence = collectDecisionInputs(request, findStore(request), null, Map.of(), now);
+        CheckVerdict verdict = decide(request, evidence, NEVER_THROTTLED);
+        return verdict.isAllowed() ? decide(request, evidence, TurnChecks.drawAt(now)) : verdict;
+    }
+
     private CheckInputs collectDecisionInputs(
             CheckRequest request,
             @Nullable LiveStore store,

@@ -149,7 +149,7 @@ public final class TurnChecks implements AutoCloseable {
     }
 
     /** Returns a generator whose {@code nextDouble} is the elapsed share of the present throttle period. */
-    private static RandomGenerator drawAt(Moment now) {
+    static RandomGenerator drawAt(Moment now) {
         return () -> Math.floorMod(now.nanos(), THROTTLE_PERIOD_NANOS) * Long.divideUnsigned(-1, THROTTLE_PERIOD_NANOS);
     }
 

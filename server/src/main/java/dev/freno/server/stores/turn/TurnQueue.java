@@ -86,6 +86,7 @@ public final class TurnQueue {
         final NavigableSet<Waiter> waiters = new TreeSet<>(Comparator.comparingLong(Waiter::place));
         long askedNanos = LONG_AGO;
         long activeSinceNanos;
+        long granted;
         TurnLimit limit = TurnLimit.NONE;
         long limitedNanos = LONG_AGO;
 
@@ -174,6 +175,7 @@ public final class TurnQueue {
             waiting--;
             if (!waiter.answer.isDone()) {
                 ledger.grantTurn(app.turns, waiter.worker, now);
+                app.granted++;
                 replies.add(new Reply(waiter, new TurnAnswer.Granted(verdict, reuseMillis(app, store.nowNanos))));
             }
             rotation.remove(app);
@@ -284,13 +286,16 @@ public final class TurnQueue {
 
     /** Returns the apps that take turns at present, sorted by name. */
     public synchronized List<TurnStatus> status(long nowNanos) {
+        if (apps.isEmpty()) {
+            return List.of();
+        }
         ledger.expireTurns(toSeconds(nowNanos));
         Map<String, TurnStatus> byName = new TreeMap<>();
         for (App app : apps.values()) {
             if (app.isActive(nowNanos)) {
                 TurnLimit limit = nowNanos - app.limitedNanos < RECENT_NANOS ? app.limit : TurnLimit.NONE;
-                TurnStatus status =
-                        new TurnStatus(app.check.app(), app.turns.runningTurns(), app.waiters.size(), limit);
+                TurnStatus status = new TurnStatus(
+                        app.check.app(), app.turns.runningTurns(), app.waiters.size(), limit, app.granted);
                 byName.merge(app.check.foldedApp(), status, TurnStatus::plus);
             }
         }

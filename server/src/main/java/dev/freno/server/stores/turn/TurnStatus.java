@@ -6,10 +6,15 @@ import dev.freno.core.turn.TurnLimit;
  * The workers of one app on one store.
  *
  * @param limit what has last held back a worker, within about a second
+ * @param granted a counter of the app's turns
  */
-public record TurnStatus(String app, int running, int waiting, TurnLimit limit) {
-    TurnStatus plus(TurnStatus other) {
+public record TurnStatus(String app, int running, int waiting, TurnLimit limit, long granted) {
+    public TurnStatus plus(TurnStatus other) {
         return new TurnStatus(
-                app, running + other.running, waiting + other.waiting, limit == TurnLimit.NONE ? other.limit : limit);
+                app,
+                running + other.running,
+                waiting + other.waiting,
+                limit == TurnLimit.NONE ? other.limit : limit,
+                granted + other.granted);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.counters.WaitCause;
 import dev.freno.server.net.BackgroundWorker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,19 +126,15 @@ class HistoryRecorderTest {
                                 25 * 60,
                                 0,
                                 Map.of(CheckReason.APP_DENIED, 25L * 60),
-                                List.of(),
-                                25 * 60_000,
-                                25 * 60_000,
+                                Map.of(WaitCause.of(WaitCause.Kind.THROTTLE), 25 * 60_000L),
                                 25 * 60_000),
                         new AppThrottlingStats(
                                 "archiver",
                                 5 * 17 * 60,
                                 5 * 8 * 60,
                                 Map.of(CheckReason.THRESHOLD_EXCEEDED, 5L * 17 * 60),
-                                List.of(SimulatedHistoryNode.R3),
-                                17 * 60_000,
-                                17 * 60_000,
-                                0));
+                                Map.of(SimulatedHistoryNode.METRIC_OF_R3, 17 * 60_000L),
+                                17 * 60_000));
         assertThat(HistorySummary.summarize(
                         "main1",
                         steps,

@@ -14,6 +14,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.counters.CheckCounters;
+import dev.freno.server.counters.WaitCause;
 import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
 import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.stores.check.LiveStore;
@@ -32,6 +33,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
     static final InstanceKey R1 = new InstanceKey("main1-r1", 3306);
     static final InstanceKey R3 = new InstanceKey("main1-r3", 3306);
 
+    static final WaitCause METRIC_OF_R3 = new WaitCause(WaitCause.Kind.METRIC, R3.toString(), "", "");
     private static final double LAG_OF_R1 = 0.2;
 
     /** The replication lag of the replica {@link #R3}, in seconds. */
@@ -40,6 +42,8 @@ final class SimulatedHistoryNode implements AutoCloseable {
     double threshold = 1;
 
     boolean leads;
+
+    final WaitSampler waits = new WaitSampler();
     private final CheckCounters counters;
     private final HistoryFiles files;
     private final BackgroundWorker writer = new BackgroundWorker("freno-past", this::currentTime);
@@ -84,6 +88,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
         sample.addDataPoint(0, finding);
         sample.addDataPoint(0, new HostMetric(R1, "default"), (float) LAG_OF_R1);
         sample.addDataPoint(0, new HostMetric(R3, "default"), (float) lag);
+        waits.moveWaitsTo(Map.of(MAIN1, sample));
         return Map.of(MAIN1, sample);
     }
 
@@ -103,7 +108,7 @@ final class SimulatedHistoryNode implements AutoCloseable {
                         new Throttle(app, null, 1, Expiry.NEVER, RuleOrigin.ofTimestampOnly(now)), 0));
     }
 
-    private void countChecks(String app, int checks, CheckVerdict verdict) {
+    void countChecks(String app, int checks, CheckVerdict verdict) {
         for (int i = 0; i < checks; i++) {
             counters.count(CheckRequest.forWriteCheck(app, MAIN1.type(), MAIN1.name()), verdict);
         }

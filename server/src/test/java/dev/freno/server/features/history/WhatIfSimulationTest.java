@@ -146,7 +146,7 @@ class WhatIfSimulationTest {
                 .extracting(AppThrottlingStats::app, AppThrottlingStats::millis, AppThrottlingStats::hosts)
                 .containsExactly(
                         tuple("report", 60L * STEP, List.of()),
-                        tuple("archiver", 10L * STEP, List.of(SimulatedHistoryNode.R1)));
+                        tuple("archiver", 10L * STEP, List.of(SimulatedHistoryNode.R1.toString())));
     }
 
     @Test
@@ -163,10 +163,8 @@ class WhatIfSimulationTest {
                         60,
                         0,
                         Map.of(CheckReason.THRESHOLD_EXCEEDED, 60L),
-                        List.of(SimulatedHistoryNode.R3),
-                        60L * STEP,
-                        60L * STEP,
-                        0));
+                        Map.of(SimulatedHistoryNode.METRIC_OF_R3, 60L * STEP),
+                        60L * STEP));
     }
 
     @Test
@@ -231,10 +229,15 @@ class WhatIfSimulationTest {
 
     @Test
     void simulationResultDescribesHowLongAnAppWouldHaveBeenThrottled() {
-        AppThrottlingStats was =
-                new AppThrottlingStats("archiver", 1, 1, Map.of(), List.of(), 40 * 60_000, 40 * 60_000, 0);
+        AppThrottlingStats was = new AppThrottlingStats(
+                "archiver", 1, 1, Map.of(), Map.of(SimulatedHistoryNode.METRIC_OF_R3, 40 * 60_000L), 40 * 60_000);
         AppThrottlingStats wouldBe = new AppThrottlingStats(
-                "archiver", 1, 1, Map.of(), List.of(SimulatedHistoryNode.R3), (3 * 60 + 10) * 60_000, 22 * 60_000, 0);
+                "archiver",
+                1,
+                1,
+                Map.of(),
+                Map.of(SimulatedHistoryNode.METRIC_OF_R3, (3 * 60 + 10) * 60_000L),
+                22 * 60_000);
         ThresholdSimulation trial = new ThresholdSimulation(STORE.metrics().getFirst(), 0.5, STORE);
         recordChecks(0, 1, value(CheckReason.OK, 0.7));
         held(steps, store, trial);

@@ -72,7 +72,7 @@ class EventJournalTest {
 
     /** Returns a query for the newest events, without a filter. */
     private static EventJournal.EventQuery newest(int limit) {
-        return new EventJournal.EventQuery(0, Long.MAX_VALUE, null, null, Set.of(), null, limit);
+        return new EventJournal.EventQuery(0, Long.MAX_VALUE, null, Set.of(), null, Set.of(), null, limit);
     }
 
     private static Event fails(String detail) {
@@ -92,7 +92,7 @@ class EventJournalTest {
 
     private static EventJournal.EventQuery queryAbout(
             @Nullable String app, @Nullable String store, @Nullable EventTopic topic) {
-        return new EventJournal.EventQuery(0, Long.MAX_VALUE, app, store, Set.of("r1"), topic, 100);
+        return new EventJournal.EventQuery(0, Long.MAX_VALUE, app, Set.of(), store, Set.of("r1"), topic, 100);
     }
 
     @Test
@@ -166,7 +166,7 @@ class EventJournalTest {
             }
             long from = (seconds.get() - 3) * 1_000;
             EventSearchResult found = journal.findEvents(
-                    new EventJournal.EventQuery(from, seconds.get() * 1_000, null, null, Set.of(), null, 2));
+                    new EventJournal.EventQuery(from, seconds.get() * 1_000, null, Set.of(), null, Set.of(), null, 2));
 
             assertThat(found.hasMore()).isTrue();
             assertThat(found.entries())
@@ -190,7 +190,7 @@ class EventJournalTest {
             addEvents(journal, fails(""));
 
             assertThat(journal.findEvents(new EventJournal.EventQuery(
-                                    0, Long.MAX_VALUE, null, null, Set.of(), EventTopic.HOSTS, 9_999))
+                                    0, Long.MAX_VALUE, null, Set.of(), null, Set.of(), EventTopic.HOSTS, 9_999))
                             .entries())
                     .hasSize(EventJournal.MAX_EVENTS_PER_WINDOW + 2)
                     .extracting(EventEntry::text)

@@ -2,6 +2,7 @@ package dev.freno.server.features.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.server.counters.WaitMeter;
 import dev.freno.server.http.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,6 +44,9 @@ class MonitoringTest {
         try (TestNode node = new TestNode()) {
             node.get("/check/app/mysql/ok");
             node.get("/throttle-app/a");
+            node.get("/check/a/mysql/ok");
+            node.moments.advance(WaitMeter.INTERVAL);
+            node.counters.waitMeter().takeSample(node.moments.now());
             Map<String, Set<String>> found = new HashMap<>();
             SERIES.matcher(node.get("/metrics").body())
                     .results()

@@ -4,6 +4,7 @@ import static dev.freno.lab.Eventually.eventually;
 import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.PrimaryHeartbeatWriter;
@@ -521,6 +522,12 @@ class PageIT {
             browser.click("header a", "Apps");
             browser.awaitText(".app", "Is throttled on billing");
             browser.awaitText(".app", "Is throttled everywhere by the rule for all");
+            browser.awaitText(".app", "slowed by the throttle of all");
+            Eventually.eventually(
+                    "a recorded wait",
+                    () -> node.get("/history/apps").body().toString().contains("the throttle of all"));
+            browser.click(".app a", "archiver");
+            browser.awaitText(".waits", "the throttle of all");
             assertThat(browser.consoleMessages()).isEmpty();
         }
     }

@@ -2,27 +2,28 @@ import { bars } from './chart.js'
 import { endRule, exempt, isBehind, ruleLine, throttleButton } from './dialog.js'
 import { canvas, h, icon, list, say, settle } from './dom.js'
 import { appHistory, heldApps } from './server.js'
-import { describeTurns, withWaitingApps } from './turns.js'
+import { describeWork } from './turns.js'
+import { describeLastHour, waitsForStore, waitsTable } from './waits.js'
 import * as words from './words.js'
 
 const hour = 3_600_000, redraw = 30_000
 const sum = (row, of) => row.now.reduce((sum, one) => sum + of(one), 0)
 const held = row => sum(row, one => one.refusedByStore + one.refusedByRule)
-const waits = row => row.now.filter(one => one.refusedByStore > 0)
+const waits = row => row.now.filter(waitsForStore)
 const silent = (rules, apps) => [...new Set(rules.map(rule => rule.app))].filter(app => !apps.some(one => words.sameName(one.name, app)))
 
 /** All apps, a row for each; or one app, a row for each store that it asks. */
 export default function apps(state, { name }) {
   const title = h('h1'), axis = h('div.axis'), said = h('p.quiet'), own = h('ul.rules')
   const click = ({ target }) => target.dataset.letGo ? exempt(state, { app: target.dataset.letGo, store: target.dataset.store }) : endRule(state, target)
-  const rows = h('div', { onclick: click })
+  const rows = h('div', { onclick: click }), causes = name && waitsTable(name)
   const element = h('div', null,
     h('section.band', null,
       h('div.head', null, title, name && h('a', { href: '#/apps' }, 'All apps'), throttleButton(state, { app: name })),
       h('div', { onclick: click }, own),
       h('p.key', null, [['ok', 'accepted'], ['held', 'refused by the store'], ['hand', 'refused by a rule']]
         .map(([kind, text]) => h('span', null, h(`i.${kind}`), text)))),
-    h('div.app.scale', { 'aria-hidden': 'true' }, h('span'), axis), rows, said)
+    h('div.app.scale', { 'aria-hidden': 'true' }, h('span'), axis), rows, said, causes?.element)
 
   const all = (apps, { rules, exempt: exemptions }) => name
     ? apps.filter(app => app.name === name).flatMap(app => app.now.map(one => ({ app: name, store: one.store, now: [one] })))
@@ -61,15 +62,17 @@ export default function apps(state, { name }) {
     if (!stores?.length || element.drawn === told || !element.isConnected) return
     element.drawn = told
     const add = key => told.times.map((_, i) => stores.reduce((sum, store) => sum + store[key][i], 0))
-    bars(chart, { allowed: add('allowed'), refusedByRule: add('refusedByRule'), refusedByStore: add('refusedByStore') })
+    // An app that has only given way to apps of higher priority gets no red bars.
+    const hasOnlyGivenWay = stores.every(store => Object.keys(store.reasons).every(reason => /^(OK|EXEMPT|APP_DENIED|LOW_PRIORITY)$/i.test(reason)))
+    bars(chart, { allowed: add('allowed'), refusedByRule: add('refusedByRule'), refusedByStore: add('refusedByStore').map(count => hasOnlyGivenWay ? 0 : count) })
   }
   // For how long all were held comes with one answer.
-  let lately = { at: 0, held: [] }
+  let lately = { at: 0, waits: [] }
   function readHeld(now) {
     lately.at = now
-    heldApps(now - hour, now).then(({ held }) => { lately.held = held }, () => {})
+    heldApps(now - hour, now).then(answer => { lately.waits = answer.waits }, () => {})
   }
-  const heldLately = row => lately.held.find(one => one.app === row.app && (!row.store || one.store === row.store))
+  const waitedLately = row => lately.waits.filter(one => one.app === row.app && (!row.store || one.store === row.store))
 
   function make(row) {
     const element = h('div.app', null, h('div.name'), canvas(), h('div'))
@@ -81,25 +84,26 @@ export default function apps(state, { name }) {
   const mostHeldFirst = settle(rows, label, held)
   function update(state, find) {
     if (state.connected && state.now - lately.at >= redraw) readHeld(state.now)
-    const found = mostHeldFirst(all(withWaitingApps(state), state), state.now).filter(row => label(row).toLowerCase().includes(find))
+    causes?.update(state)
+    const found = mostHeldFirst(all(state.apps, state), state.now).filter(row => label(row).toLowerCase().includes(find))
     say(title, name ?? words.appsHeadline(state.apps.filter(app => waits(app).length).length, new Set(state.rules.map(rule => rule.app)).size))
     say(axis, h('span', null, words.clock(state.now - hour)), h('span', null, 'now'))
     if (name) list(own, rulesOf(state, name, state.apps.find(app => app.name === name)?.now), rule => `${rule.store} ${rule.ratio == null}`, () => h('li'), (row, rule) => say(row, line(rule, name)))
     say(said, !found.length && (name ? `${name} does not ask now.` : find ? `No app matches “${find}”.` : 'No app has asked yet.'))
     list(rows, found, label, make, (element, row) => {
       const [what, , why] = element.children, asked = sum(row, one => one.allowed) + held(row), rules = name ? [] : rulesOf(state, row.app, row.now)
-      const turns = describeTurns(state.stores.filter(store => !row.store || store.name === row.store), row.app)
+      const work = row.now.filter(one => one.work).map(describeWork)
       element.row = row
       say(what, h('a', { href: row.store ? words.toStore(row.store) : words.toApp(row.app), 'data-move': true }, label(row)),
-        h('span', null, row.now.length ? `${Math.round(asked)} a minute` : 'does not ask now'))
+        h('span', null, row.now.length ? `${asked.toLocaleString('en')} ${asked === 1 ? 'check' : 'checks'} a minute` : 'does not ask now'))
       say(why,
         waits(row).length > 0 && h('p', null, icon('behind'), 'Waits for ', words.links(waits(row).map(one => one.store), words.toStore),
           letGo(state, row)),
         rules.map(rule => h('p', null, line(rule, row.app))),
-        turns.map(text => h('p.quiet', null, text)),
-        !waits(row).length && !rules.length && row.now.length > 0 && (held(row) > 0 || !turns.length)
+        work.map(text => h('p', null, text)),
+        !waits(row).length && !rules.length && asked > 0 && !work.length
           && h('p.quiet', null, held(row) ? 'Held by a rule' : 'Runs freely'),
-        heldLately(row) && h('p.quiet', null, words.capital(words.heldFor(heldLately(row)))))
+        waitedLately(row).length > 0 && h('p.quiet', null, describeLastHour(waitedLately(row))))
     })
     seen.forEach(element => element.isConnected ? drawPast(element) : seen.delete(element))
   }

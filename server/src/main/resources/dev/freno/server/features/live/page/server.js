@@ -33,6 +33,7 @@ export const storeHistory = (store, from, to) => get(`history/stores/${path(stor
 export const appHistory = (app, from, to) => get(`history/apps/${encodeURIComponent(app)}`, range(from, to))
 /** For how long apps were held on all stores, and would have been on one with another threshold. */
 export const heldApps = (from, to) => get('history/apps', range(from, to))
+export const appWaits = (app, from, to) => get('history/apps', { app, ...range(from, to) })
 export const whatIf = ({ store, from, to, ...query }) => get(`what-if/${path(store)}`, { ...query, ...range(from, to) })
 export async function pastEvents(query, from, to) {
   const { events, ...rest } = await get('events', { ...query, ...range(from, to) })

@@ -3,31 +3,17 @@
 import { cells, h, list, say, table } from "./dom.js";
 import * as words from "./words.js";
 
-const limits = { REPLICA: "a replica", PRIMARY: "the primary", PRIORITY: "apps of higher priority" };
+const limits = { REPLICA: "a replica", PRIMARY: "the primary", PRIORITY: "apps of higher priority", RULE: "a rule" };
 
-/** A sentence for each of the stores on which an app takes turns. */
-export const describeTurns = (stores, app) =>
-  stores.flatMap((store) =>
-    (store.turns ?? [])
-      .filter((workers) => words.sameName(workers.app, app))
-      .map(
-        ({ running, waiting, limit }) =>
-          `Workers on ${store.short}: ${running} running, ${waiting} waiting for a turn${limits[limit] ? `, paced by ${limits[limit]}` : ""}`,
-      ),
-  );
-
-/** Adds the apps and stores without a counted check, because all their workers still wait for a first turn. */
-export function withWaitingApps({ apps, stores }) {
-  const all = apps.map((app) => ({ ...app, now: [...app.now] }));
-  for (const store of stores) {
-    for (const workers of store.turns ?? []) {
-      const app = all.find((known) => words.sameName(known.name, workers.app));
-      const noChecks = { store: store.name, allowed: 0, refusedByStore: 0, refusedByRule: 0 };
-      if (!app) all.push({ name: workers.app, now: [noChecks] });
-      else if (!app.now.some((checks) => checks.store === store.name)) app.now.push(noChecks);
-    }
-  }
-  return all;
+/** One sentence about an app on a store: its workers, its share of the turns, and what slows it. */
+export function describeWork({ store, work: { workers, turnShare, slowedBy, silentSeconds } }) {
+  const facts = [
+    workers > 0 && `${workers} ${workers === 1 ? "worker" : "workers"}`,
+    turnShare != null && `${words.percent(turnShare)} of the turns`,
+    silentSeconds > 0 && `no check for ${silentSeconds} s`,
+    slowedBy ? `slowed by ${slowedBy}` : !silentSeconds && "runs freely",
+  ];
+  return `On ${words.short(store)}: ${facts.filter(Boolean).join(", ")}`;
 }
 
 /** The apps that take turns on a store. The table is hidden while there are none. */

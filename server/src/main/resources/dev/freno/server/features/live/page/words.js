@@ -53,9 +53,6 @@ export function span(millis) {
 export const trial = most => ({ apps, text, boundText }) => !apps.length ? [text]
   : [...apps.slice(0, most).map(app => `${app.text}.`), `${apps.length > most ? `${apps.length - most} more were or would have been held. ` : ''}${boundText}`]
 
-/** Of an app, for how long it was held in the last hour, and what did it for longest. */
-export const heldFor = ({ heldMillis, cause }) => `held for ${percent(heldMillis / 3_600_000)} of the last hour${cause && `, ${cause}`}`
-
 export const percent = share => `${Math.round(share * 100)} %`
 export const capital = text => text[0].toUpperCase() + text.slice(1)
 export const left = (until, now) => until ? `${span(until - now)} left` : 'until released'

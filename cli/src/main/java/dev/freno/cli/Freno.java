@@ -18,6 +18,7 @@ import dev.freno.cli.node.ServeCommand;
 import dev.freno.cli.rules.ListRulesCommand;
 import dev.freno.cli.rules.RuleCommands;
 import dev.freno.cli.status.QueryCommands;
+import dev.freno.cli.status.StatusCommand;
 import dev.freno.cli.status.WatchCommand;
 import dev.freno.cli.status.WhatIfCommand;
 import dev.freno.cli.terminal.SanitizingWriter;
@@ -114,7 +115,7 @@ public final class Freno extends FrenoCommand {
         commands.put("wait", () -> WaitCommand.class);
         commands.put("run", () -> RunCommand.class);
         commands.put("check", () -> CheckCommand.class);
-        commands.put("status", () -> QueryCommands.StatusCommand.class);
+        commands.put("status", () -> StatusCommand.class);
         commands.put("explain", () -> QueryCommands.ExplainCommand.class);
         commands.put("watch", () -> WatchCommand.class);
         commands.put("events", () -> QueryCommands.ListEventsCommand.class);
@@ -145,7 +146,7 @@ public final class Freno extends FrenoCommand {
         commands.put("man", () -> LocalCommands.ManPageCommand.class);
         commands.put("train", () -> JvmWarmupCommand.class);
         commands.put("rehearse", () -> JvmWarmupCommand.ClientWarmupCommand.class);
-        commands.put(STORES, () -> QueryCommands.StatusCommand.class);
+        commands.put(STORES, () -> StatusCommand.class);
         commands.put(HELP, () -> CommandLine.HelpCommand.class);
         return commands;
     }

@@ -15,6 +15,9 @@ import dev.freno.server.group.mysql.MySqlBackendStatus;
 import dev.freno.server.group.mysql.MySqlBackendStatus.Lease;
 import dev.freno.server.group.mysql.MySqlBackendStatus.NodeHeartbeat;
 import dev.freno.server.http.check.RefusalCauseAndRemedy;
+import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.AppWait;
+import dev.freno.server.responses.ThrottledAppsHistoryResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -76,6 +79,8 @@ class DocumentedOutputTest {
     }
 
     private enum Shown {
+        APPS_AT_WORK("slow-jobs.md", "$ freno status", DocumentedOutputTest::appsAtWork),
+        WAITS("slow-jobs.md", "$ freno status --app archiver --since 12h", DocumentedOutputTest::waits),
         SERVE_DATABASE("start.md", "shop on db1 (MariaDB 11.4)", DocumentedOutputTest::serveDatabase),
         STATUS_WITH_HOSTS("start.md", "shop accepts writes.", DocumentedOutputTest::statusWithHosts),
         STATUS("on-call.md", "$ freno status", DocumentedOutputTest::status),
@@ -216,11 +221,11 @@ class DocumentedOutputTest {
                              "Message": "Threshold exceeded", "Since": 1767322865000, "Value": 2.71, "Load": 2.71,
                              "Host": "replica-2:3306", "Waiting": ["archiver", "report"]},
                             {"Name": "mysql/main2", "Short": "main2", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.2,
-                             "Load": 0.2, "Waiting": []}]}""").respondWith("/history/apps", """
-                {"Held": [{"App": "archiver", "Store": "mysql/main1", "HeldMillis": 2220000, "LongestMillis": 1320000,
-                           "Cause": "mostly by replica-2:3306"},
-                          {"App": "report", "Store": "mysql/main1", "HeldMillis": 180000, "LongestMillis": 180000,
-                           "Cause": "by replica-2:3306"}]}""")) {
+                             "Load": 0.2, "Waiting": []}],
+                 "Apps": [{"Name": "archiver", "Now": [{"Store": "mysql/main1", "Work": {"Workers": 8, "SlowedBy": "lag of replica-2:3306"}}]},
+                          {"Name": "report", "Now": [{"Store": "mysql/main1", "Work": {"Workers": 1, "SlowedBy": "lag of replica-2:3306"}}]}]}""").respondWith("/history/apps", """
+                {"Waits": [{"App": "archiver", "Store": "mysql/main1", "Millis": 2220000, "Text": "lag of replica-2:3306, up to 41 s"},
+                           {"App": "report", "Store": "mysql/main1", "Millis": 180000, "Text": "lag of replica-2:3306, up to 2.9 s"}]}""")) {
             return run(node, "status");
         }
     }
@@ -241,6 +246,48 @@ class DocumentedOutputTest {
                         RefusalCauseAndRemedy.of(CheckReason.THRESHOLD_EXCEEDED).remedyAsPlainText()))) {
             return run(node, "explain", "--app", "archiver", "--store", "main1");
         }
+    }
+
+    private String appsAtWork() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
+                {"You": {}, "Now": 1767323045000, "Leader": "a",
+                 "Stores": [{"Name": "mysql/main1", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.5, "Load": 0.5}],
+                 "Apps": [{"Name": "archiver", "Now": [{"Store": "mysql/main1",
+                           "Work": {"Workers": 32, "TurnShare": 0.54, "SlowedBy": "turns, paced by a replica"}}]},
+                          {"Name": "change:7f3a12", "Now": [{"Store": "mysql/main1", "Work": {"Workers": 1, "TurnShare": 0.46}}]},
+                          {"Name": "gh-ost", "Now": [{"Store": "mysql/main1", "Work": {}}]}]}""")) {
+            return run(node, "status");
+        }
+    }
+
+    private String waits() {
+        var history = new ThrottledAppsHistoryResponse(
+                today(0, 30, 0).toString(),
+                "",
+                List.of(),
+                List.of(
+                        waitOfArchiver("turns, paced by a replica", 50, today(4, 0, 0), today(6, 10, 0)),
+                        waitOfArchiver("the throttle of all (backup)", 30, today(5, 0, 0), today(5, 30, 0)),
+                        waitOfArchiver("lag of db2:3306, up to 87 s", 12, today(4, 20, 0), today(4, 45, 0))),
+                List.of());
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith(
+                        "/history/apps",
+                        JsonWriter.startObject(history).closeObject().text())) {
+            return run(node, "status", "--app", "archiver", "--since", "12h");
+        }
+    }
+
+    private static AppWait waitOfArchiver(String cause, int minutes, Instant first, Instant last) {
+        return new AppWait(
+                "archiver",
+                "mysql/main1",
+                "",
+                cause,
+                minutes * 60_000L,
+                null,
+                first.toEpochMilli(),
+                last.toEpochMilli());
     }
 
     private String explainTurns() {

@@ -67,6 +67,14 @@ public final class NodeStatus {
         return all;
     }
 
+    /** Returns a store's name without its type, if the name alone is unambiguous. */
+    String shortenStoreName(String name) {
+        StoreStatusView store = stores.get(name);
+        return store == null || store.status.shortName().isEmpty()
+                ? CheckFlags.displayName(name)
+                : store.status.shortName();
+    }
+
     boolean hasLeader() {
         return node.leader() != null;
     }

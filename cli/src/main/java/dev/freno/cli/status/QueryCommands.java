@@ -15,25 +15,19 @@ import dev.freno.server.responses.EventsResponse;
 import dev.freno.server.responses.ExplainCheckResponse;
 import dev.freno.server.responses.LastAppCheck;
 import dev.freno.server.responses.MissingTimeRange;
-import dev.freno.server.responses.StoreStatus;
-import dev.freno.server.responses.StoreStatus.HostStatusRow;
-import dev.freno.server.responses.StoreStatus.SecondaryMetricHostRow;
-import dev.freno.server.responses.ThrottledAppsHistoryResponse;
-import dev.freno.server.responses.ThrottledAppsHistoryResponse.ThrottledAppEntry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The read-only commands that query a node and print the result, such as {@code freno status} and {@code freno events}.
+ * The read-only commands that query a node and print the result, such as {@code freno explain} and {@code freno events}.
  */
 public final class QueryCommands {
     private QueryCommands() {}
@@ -74,146 +68,8 @@ public final class QueryCommands {
         }
     }
 
-    @Command(
-            description = {
-                "Show which stores accept writes, and which apps wait.",
-                "LOAD is how near a store is to refusing writes: above 1 it refuses, or is about to."
-            })
-    public static final class StatusCommand extends SingleRequestCommand {
-        private static final int MAX_LISTED_APPS = 10;
-        private static final int MAX_LISTED_RULES = 10;
-        private static final double HOUR_MILLIS = 3_600_000;
-
-        @Option(names = "--hosts", description = "Show each host too, with the reason if it has no value.")
-        private boolean showsHosts;
-
-        @Override
-        protected NodeRequest buildRequest() {
-            return new NodeRequest("/now");
-        }
-
-        @Override
-        protected void printAnswer(JsonFields answer, PrintWriter out) {
-            NodeStatus nodeStatus = new NodeStatus();
-            nodeStatus.applyStatusUpdate(answer);
-            out.println(nodeStatus.summaryLine() + ".");
-            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configReloadStatus());
-            if (!reloadWarning.isEmpty()) {
-                out.println(reloadWarning + ".");
-            }
-            nodeStatus.warnings().forEach(warning -> out.println(warning + "."));
-            // Print the rules before the stores: a forgotten throttle is often the reason why a job waits.
-            List<String> rules = nodeStatus.describeRules();
-            rules.stream().limit(MAX_LISTED_RULES).forEach(rule -> out.println(rule + "."));
-            if (rules.size() > MAX_LISTED_RULES) {
-                out.println(
-                        "And " + (rules.size() - MAX_LISTED_RULES) + " more rules: " + programName() + " throttled");
-            }
-            if (nodeStatus.stores().isEmpty()) {
-                return;
-            }
-            Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "THRESHOLD", "WAITING", "BECAUSE OF");
-            for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
-                table.addRow(
-                        store.name(),
-                        nodeStatus.describeWriteAvailability(store),
-                        store.formatLoad(),
-                        store.formatValue(),
-                        store.formatThreshold(),
-                        store.describeWaitingApps(),
-                        store.describeRefusalCause());
-            }
-            out.println();
-            table.print(out);
-            for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
-                String hint = DisplayFormat.nullToEmpty(store.status().hint());
-                if (!hint.isEmpty()) {
-                    out.println(store.name() + ": " + hint + ".");
-                }
-            }
-            if (showsHosts) {
-                out.println();
-                printHosts(nodeStatus.stores(), out);
-            }
-        }
-
-        /**
-         * Prints the apps that had to wait in the last hour. Prints nothing for an old node without
-         * {@code /history/apps}.
-         */
-        @Override
-        protected void printExtraOutput(NodeClient node, PrintWriter out) {
-            ThrottledAppsHistoryResponse lastHour;
-            try {
-                lastHour = ThrottledAppsHistoryResponse.fromJson(
-                        node.get("/history/apps?from=-1h").fields());
-            } catch (NoAnswerException unsupported) {
-                return;
-            }
-            List<ThrottledAppEntry> waitingApps = lastHour.apps();
-            if (waitingApps.isEmpty()) {
-                return;
-            }
-            Table table = new Table("HELD IN THE LAST HOUR", "STORE", "SHARE", "TIME", "AT A STRETCH", "CAUSE");
-            for (ThrottledAppEntry app : waitingApps.subList(0, Math.min(MAX_LISTED_APPS, waitingApps.size()))) {
-                table.addRow(
-                        app.app(),
-                        CheckFlags.displayName(app.store()),
-                        DisplayFormat.formatPercent(app.time().totalMillis() / HOUR_MILLIS),
-                        DisplayFormat.formatDuration(app.time().totalMillis()),
-                        DisplayFormat.formatDuration(app.time().longestMillis()),
-                        app.time().cause());
-            }
-            out.println();
-            table.print(out);
-            if (waitingApps.size() > MAX_LISTED_APPS) {
-                out.println("and " + (waitingApps.size() - MAX_LISTED_APPS) + " more");
-            }
-            // Warn if a node is unreachable: an app is shown as waiting until an allowed check is recorded, and the
-            // unreachable node may have that record. A node that was down allowed no checks, so a gap in its history
-            // needs no warning.
-            lastHour.missing().stream()
-                    .filter(missing -> !missing.why().equals(MissingTimeRange.NOT_RECORDED))
-                    .map(missing -> missing.node() + " " + missing.why())
-                    .distinct()
-                    .forEach(gap ->
-                            err().println("warning: " + gap + ": the times for which apps were held may be too high"));
-        }
-
-        private static void printHosts(List<NodeStatus.StoreStatusView> stores, PrintWriter out) {
-            Table table = new Table("STORE", "HOST", "VALUE", "COUNTS", "NOTE");
-            for (NodeStatus.StoreStatusView store : stores) {
-                StoreStatus status = store.status();
-                status.hosts().forEach(host -> addHostRow(table, store, host, status.unit()));
-                if (status.otherHosts() != null) {
-                    // Replication slots and other consumers of the primary have their own metrics and units.
-                    for (SecondaryMetricHostRow other : status.otherHosts()) {
-                        addHostRow(table, store, other.host(), other.unit());
-                    }
-                }
-            }
-            table.print(out);
-        }
-
-        private static void addHostRow(
-                Table table, NodeStatus.StoreStatusView store, HostStatusRow host, @Nullable String unit) {
-            String failure = DisplayFormat.nullToEmpty(host.failure());
-            String exclusion = DisplayFormat.nullToEmpty(host.exclusion())
-                    .toLowerCase(Locale.ROOT)
-                    .replace('_', ' ');
-            table.addRow(
-                    store.name(),
-                    host.name(),
-                    failure.isEmpty()
-                            ? DisplayFormat.valueWithUnit(host.value(), DisplayFormat.nullToEmpty(unit))
-                            : failure,
-                    exclusion.isEmpty() ? "yes" : "no: " + exclusion,
-                    DisplayFormat.nullToEmpty(host.detail()));
-        }
-    }
-
     @Command(description = "List what happened in the group, newest last.")
-    public static final class ListEventsCommand extends SingleRequestCommand {
+    public static final class ListEventsCommand extends AnswerPrintingCommand {
         @Option(
                 names = "--since",
                 paramLabel = "TIME",
@@ -223,7 +79,7 @@ public final class QueryCommands {
         @Option(
                 names = {"-a", "--app"},
                 paramLabel = "APP",
-                description = "Only events about this app.")
+                description = "Only the rules for this app, and the refusals of the stores for which it has waited.")
         private @Nullable String app;
 
         @Option(
@@ -235,13 +91,18 @@ public final class QueryCommands {
         @Option(names = "--limit", paramLabel = "N", description = "At most this many (default: ${DEFAULT-VALUE}).")
         private int limit = 200;
 
+        private @Nullable WaitReport waitsOfApp;
+
         @Override
-        protected NodeRequest buildRequest() {
-            return new NodeRequest("/events")
+        protected NodeResponse sendRequest(NodeClient node) throws IOException {
+            waitsOfApp = app == null ? null : WaitReport.fetchIfAny(node, since, app);
+            NodeRequest request = new NodeRequest("/events")
                     .withParameter("from", "-" + since.toSeconds() + "s")
                     .withParameter("limit", limit)
                     .withParameter("app", app)
-                    .withParameter("store", store);
+                    .withParameter("store", store)
+                    .withParameter("refusals", waitsOfApp == null ? null : String.join(",", waitsOfApp.listStores()));
+            return node.get(request.toString());
         }
 
         @Override
@@ -249,7 +110,11 @@ public final class QueryCommands {
             EventsResponse response = EventsResponse.fromJson(answer);
             List<EventJson> events = response.events().reversed();
             events.forEach(event -> out.println(NodeStatus.formatEvent(event)));
-            if (events.isEmpty()) {
+            if (waitsOfApp != null) {
+                // A rule or a refusal that began before the time range has no event within the range.
+                out.print(events.isEmpty() ? "" : System.lineSeparator());
+                waitsOfApp.printCauses(out);
+            } else if (events.isEmpty()) {
                 out.println("Nothing happened within " + DisplayFormat.formatDuration(since.toMillis()) + ".");
             }
             if (response.hasMore()) {

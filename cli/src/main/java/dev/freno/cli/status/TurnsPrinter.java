@@ -39,6 +39,7 @@ final class TurnsPrinter {
             case "REPLICA" -> "a replica";
             case "PRIMARY" -> "the primary";
             case "PRIORITY" -> "apps of higher priority";
+            case "RULE" -> "a rule";
             default -> limit;
         };
     }

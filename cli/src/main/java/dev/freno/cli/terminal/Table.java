@@ -9,6 +9,9 @@ import java.util.stream.IntStream;
 
 /** A text table with headings and left-aligned columns. Not thread-safe. */
 public final class Table {
+    private static final int MIN_WRAPPED_WIDTH = 20;
+    private static final int INDENT = 4;
+
     private final List<List<String>> rows = new ArrayList<>();
 
     public Table(String... headings) {
@@ -33,15 +36,60 @@ public final class Table {
         }
     }
 
+    /**
+     * Prints the table within a width, without cutting any text. The last column is wrapped, below its row if little room
+     * is left. If the table is too wide, a very long first cell gets a line of its own.
+     */
+    public void printWithin(int columns, PrintWriter out) {
+        int[] widths = measureColumns();
+        int last = widths.length - 1;
+        if (startOfLastColumn(widths) + widths[last] > columns) {
+            widths[0] = rows.stream()
+                    .mapToInt(row -> row.getFirst().length())
+                    .filter(width -> width <= columns / 3)
+                    .max()
+                    .orElse(0);
+        }
+        int start = startOfLastColumn(widths);
+        for (List<String> row : rows) {
+            List<String> cells = new ArrayList<>(row);
+            if (row.getFirst().length() > widths[0]) {
+                out.println(cells.set(0, ""));
+            }
+            int longestWord = Arrays.stream(row.getLast().split(" "))
+                    .mapToInt(String::length)
+                    .max()
+                    .orElse(0);
+            boolean isBeside =
+                    columns - start >= Math.min(row.getLast().length(), Math.max(longestWord, MIN_WRAPPED_WIDTH));
+            int indent = isBeside ? start : INDENT;
+            List<String> lines = new ArrayList<>(
+                    WordWrap.wrap(row.getLast(), columns - indent).lines().toList());
+            cells.set(last, isBeside && !lines.isEmpty() ? lines.removeFirst() : "");
+            out.println(formatRow(cells, widths));
+            lines.forEach(line -> out.println(" ".repeat(indent) + line));
+        }
+    }
+
+    private static int startOfLastColumn(int[] widths) {
+        return Arrays.stream(widths, 0, widths.length - 1)
+                .map(width -> width + 2)
+                .sum();
+    }
+
     /** Returns the table as aligned lines, beginning with the headings. */
     public List<String> lines() {
-        int[] widths = IntStream.range(0, rows.getFirst().size())
+        int[] widths = measureColumns();
+        return rows.stream().map(row -> formatRow(row, widths)).toList();
+    }
+
+    private int[] measureColumns() {
+        return IntStream.range(0, rows.getFirst().size())
                 .map(column -> rows.stream()
                         .mapToInt(row -> row.get(column).length())
                         .max()
                         .orElse(0))
                 .toArray();
-        return rows.stream().map(row -> formatRow(row, widths)).toList();
     }
 
     private static String formatRow(List<String> row, int[] widths) {

@@ -32,6 +32,11 @@ public record WindowSize(int columns, int rows) {
         return read(STANDARD_OUTPUT);
     }
 
+    /** Returns the width for standard output. Output to a pipe has the usual width, so that it can be pasted. */
+    public static int currentColumns() {
+        return current().orElse(USUAL).columns();
+    }
+
     /** Like {@link #current}, but for standard error. */
     public static Optional<WindowSize> ofStandardError() {
         return read(STANDARD_ERROR);

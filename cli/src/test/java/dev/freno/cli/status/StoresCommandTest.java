@@ -7,6 +7,26 @@ import dev.freno.cli.FakeFreno;
 import org.junit.jupiter.api.Test;
 
 class StoresCommandTest {
+    /** Regression: no app that was allowed to write was listed, and the terminal broke the rows at any character. */
+    @Test
+    void statusFitsLongNamesIntoEightyColumnsAndCountsTheAppsBeyondTheLimit() {
+        String app = "growth:reactivation-campaign:backfill-of-all-dormant-accounts";
+        String host = "shop-replica-2.c9akciq32.eu-central-1.rds.example.com:5432";
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith("/now", """
+                {"You": {}, "Now": 1767323045000, "Leader": "a",
+                 "Stores": [{"Name": "postgresql/shop", "Short": "shop", "Reason": "STALE", "Host": "%2$s"}],
+                 "Apps": [{"Name": "%1$s", "Now": [{"Store": "postgresql/shop", "Work": {"SlowedBy": "lag of %2$s"}}]},
+                          {"Name": "other", "Now": [{"Store": "postgresql/shop", "Work": {}}]}]}""".formatted(app, host))
+                .respondWith("/recent-apps/1", "{\"a/10.0.0.1\": {}, \"a/10.0.0.2\": {}, \"b/10.0.0.1\": {}}")) {
+            String out = CommandNode.runWithoutServer("status", "--server", node.url())
+                    .out();
+
+            assertThat(out).contains(app, "lag of " + host, "\"other\" stands for about 2 more");
+            assertThat(out.lines()).allMatch(line -> line.length() <= 80);
+        }
+    }
+
     /** Regression: the output had "No app may write just now", followed by a store that accepts writes. */
     @Test
     void statusShowsNoStoreAsWritableWithoutALeader() {
@@ -35,7 +55,7 @@ class StoresCommandTest {
             assertThat(CommandNode.runWithoutServer("stores", "--server", node.url())
                             .out())
                     .startsWith("main1 accepts writes.\nall is throttled on main1, without an end (alice: locks).\n")
-                    .contains("x, archiver (by a rule), mover (by a rule)");
+                    .containsPattern("archiver .* a rule\nmover .* a rule\nx .* the store\n");
         }
     }
 

@@ -1,0 +1,89 @@
+package dev.freno.cli.status;
+
+import dev.freno.cli.command.FrenoCommand;
+import dev.freno.cli.request.NodeClient;
+import dev.freno.cli.request.NodeClient.NoAnswerException;
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.cli.terminal.Table;
+import dev.freno.cli.terminal.WindowSize;
+import dev.freno.core.rules.AppName;
+import dev.freno.server.counters.CheckCounters;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.responses.AppAtWork;
+import dev.freno.server.responses.StoreStatus;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Prints the table of the apps at work for {@code freno status}. */
+final class AppsAtWorkPrinter {
+    private AppsAtWorkPrinter() {}
+
+    /** Returns the apps at work in a response of {@code /now}. A leader before 1.6 names only the apps that wait. */
+    static List<AppAtWork> listApps(JsonFields now, NodeStatus node) {
+        List<AppAtWork> apps = new ArrayList<>(AppAtWork.listFromJson(now));
+        if (apps.isEmpty()) {
+            for (NodeStatus.StoreStatusView view : node.stores()) {
+                StoreStatus store = view.status();
+                store.waitingApps()
+                        .forEach(app -> apps.add(new AppAtWork(app, store.name(), 0, null, "", "the store", 0)));
+                store.throttledApps()
+                        .forEach(app -> apps.add(new AppAtWork(app, store.name(), 0, null, "", "a rule", 0)));
+            }
+        }
+        return apps;
+    }
+
+    /** @param selected the app to print with its parts; null for all apps */
+    static void print(List<AppAtWork> apps, @Nullable String selected, NodeStatus node, PrintWriter out) {
+        List<AppAtWork> shown = apps.stream()
+                .filter(app -> selected == null || AppName.covers(selected, app.app()))
+                .sorted(Comparator.comparing(AppAtWork::store).thenComparing(AppAtWork::app))
+                .toList();
+        if (shown.isEmpty()) {
+            if (selected != null) {
+                out.println();
+                out.println(selected + " is not among the apps at work.");
+            }
+            return;
+        }
+        Table table = new Table("APP", "STORE", "WORKERS", "TURNS", "SLOWED BY");
+        for (AppAtWork app : shown) {
+            table.addRow(
+                    app.app(),
+                    node.shortenStoreName(app.store()),
+                    app.workers() == 0 ? "-" : Long.toString(app.workers()),
+                    app.turnShare() == null ? "-" : DisplayFormat.formatPercent(app.turnShare()),
+                    describeCause(app));
+        }
+        out.println();
+        table.printWithin(WindowSize.currentColumns(), out);
+    }
+
+    private static String describeCause(AppAtWork app) {
+        String cause = app.slowedBy().isEmpty() ? "-" : app.slowedBy();
+        return cause + (app.silentSeconds() == 0 ? "" : " (no check for " + app.silentSeconds() + " s)");
+    }
+
+    /** Prints how many apps the node has counted together, because it has reached its limit of apps. */
+    static void printOmittedApps(List<AppAtWork> apps, NodeClient node, PrintWriter out) throws NoAnswerException {
+        Set<String> listed = apps.stream().map(AppAtWork::app).collect(Collectors.toSet());
+        if (!listed.contains(CheckCounters.OTHER)) {
+            return;
+        }
+        long omitted = node.get("/recent-apps/1").fields().keySet().stream()
+                .filter(client -> client.contains("/"))
+                .map(client -> client.substring(0, client.indexOf('/')))
+                .filter(app -> !listed.contains(app) && !AppName.isInternal(app))
+                .distinct()
+                .count();
+        if (omitted > 0) {
+            out.println("\"other\" stands for about " + omitted + " more: " + FrenoCommand.programName()
+                    + " recent --since 1m");
+        }
+    }
+}

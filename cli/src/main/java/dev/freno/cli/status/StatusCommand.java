@@ -1,0 +1,177 @@
+package dev.freno.cli.status;
+
+import dev.freno.cli.request.NodeClient;
+import dev.freno.cli.request.NodeClient.NoAnswerException;
+import dev.freno.cli.request.NodeClient.NodeResponse;
+import dev.freno.cli.request.NodeCommand.AnswerPrintingCommand;
+import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.cli.terminal.Table;
+import dev.freno.cli.terminal.WindowSize;
+import dev.freno.cli.terminal.WordWrap;
+import dev.freno.server.net.JsonFields;
+import dev.freno.server.responses.AppAtWork;
+import dev.freno.server.responses.StoreStatus;
+import dev.freno.server.responses.StoreStatus.HostStatusRow;
+import dev.freno.server.responses.StoreStatus.SecondaryMetricHostRow;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The command {@code freno status}: the stores, the apps at work, and the waits of the past. */
+@Command(
+        description = {
+            "Show which stores accept writes, and what slows each app.",
+            "LOAD is how near a store is to refusing writes: above 1 it refuses, or is about to."
+        })
+public final class StatusCommand extends AnswerPrintingCommand {
+
+    private static final int MAX_LISTED_RULES = 10;
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    @Option(names = "--hosts", description = "Show each host too, with the reason if it has no value.")
+    private boolean showsHosts;
+
+    @Option(
+            names = {"-a", "--app"},
+            paramLabel = "APP",
+            description = "Only this app and its parts, such as APP:users.")
+    private @Nullable String app;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Show instead how long apps have waited for each cause in this time, such as 12h.")
+    private @Nullable Duration since;
+
+    private final NodeStatus nodeStatus = new NodeStatus();
+    private List<AppAtWork> appsAtWork = List.of();
+
+    @Override
+    protected NodeResponse sendRequest(NodeClient node) throws IOException {
+        if (since == null) {
+            return node.get("/now");
+        }
+        if (showsHosts) {
+            throw new ParameterException(spec.commandLine(), "--hosts shows the present: leave out --hosts or --since");
+        }
+        if (since.toSeconds() < 1) {
+            throw new ParameterException(spec.commandLine(), "--since needs a time of 1s or more, such as 12h");
+        }
+        return WaitReport.request(node, since, app);
+    }
+
+    @Override
+    protected void printAnswer(JsonFields answer, PrintWriter out) {
+        if (since == null) {
+            printPresent(answer, out);
+            return;
+        }
+        WaitReport report = new WaitReport(answer, app);
+        report.printCauses(out);
+        report.warnOfMissingNodes(err());
+    }
+
+    private static void printSentence(String text, PrintWriter out) {
+        out.println(WordWrap.wrap(text + ".", WindowSize.currentColumns()));
+    }
+
+    private void printPresent(JsonFields answer, PrintWriter out) {
+        nodeStatus.applyStatusUpdate(answer);
+        printSentence(nodeStatus.summaryLine(), out);
+        String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configReloadStatus());
+        if (!reloadWarning.isEmpty()) {
+            printSentence(reloadWarning, out);
+        }
+        nodeStatus.warnings().forEach(warning -> printSentence(warning, out));
+        // Print the rules before the stores: a forgotten throttle is often the reason why a job waits.
+        List<String> rules = nodeStatus.describeRules();
+        rules.stream().limit(MAX_LISTED_RULES).forEach(rule -> printSentence(rule, out));
+        if (rules.size() > MAX_LISTED_RULES) {
+            out.println("And " + (rules.size() - MAX_LISTED_RULES) + " more rules: " + programName() + " throttled");
+        }
+        if (nodeStatus.stores().isEmpty()) {
+            return;
+        }
+        Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "THRESHOLD", "BECAUSE OF");
+        for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
+            table.addRow(
+                    store.name(),
+                    nodeStatus.describeWriteAvailability(store),
+                    store.formatLoad(),
+                    store.formatValue(),
+                    store.formatThreshold(),
+                    store.describeRefusalCause());
+        }
+        out.println();
+        table.printWithin(WindowSize.currentColumns(), out);
+        for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
+            String hint = DisplayFormat.nullToEmpty(store.status().hint());
+            if (!hint.isEmpty()) {
+                printSentence(store.name() + ": " + hint, out);
+            }
+        }
+        if (showsHosts) {
+            out.println();
+            printHosts(nodeStatus.stores(), out);
+        }
+        appsAtWork = AppsAtWorkPrinter.listApps(answer, nodeStatus);
+        AppsAtWorkPrinter.print(appsAtWork, app, nodeStatus, out);
+    }
+
+    /** Adds the waits of the last hour, unless the node keeps no history. */
+    @Override
+    protected void printExtraOutput(NodeClient node, PrintWriter out) throws NoAnswerException {
+        if (since != null) {
+            return;
+        }
+        AppsAtWorkPrinter.printOmittedApps(appsAtWork, node, out);
+        WaitReport lastHour = WaitReport.fetchIfAny(node, HOUR, app);
+        if (lastHour == null) {
+            return;
+        }
+        out.println();
+        if (app == null) {
+            lastHour.printSummaryOfLastHour(nodeStatus, out);
+        } else {
+            lastHour.printCauses(out);
+        }
+        lastHour.warnOfMissingNodes(err());
+    }
+
+    private static void printHosts(List<NodeStatus.StoreStatusView> stores, PrintWriter out) {
+        Table table = new Table("STORE", "HOST", "VALUE", "COUNTS", "NOTE");
+        for (NodeStatus.StoreStatusView store : stores) {
+            StoreStatus status = store.status();
+            status.hosts().forEach(host -> addHostRow(table, store, host, status.unit()));
+            if (status.otherHosts() != null) {
+                // Replication slots and other consumers of the primary have their own metrics and units.
+                for (SecondaryMetricHostRow other : status.otherHosts()) {
+                    addHostRow(table, store, other.host(), other.unit());
+                }
+            }
+        }
+        table.printWithin(WindowSize.currentColumns(), out);
+    }
+
+    private static void addHostRow(
+            Table table, NodeStatus.StoreStatusView store, HostStatusRow host, @Nullable String unit) {
+        String failure = DisplayFormat.nullToEmpty(host.failure());
+        String exclusion = DisplayFormat.nullToEmpty(host.exclusion())
+                .toLowerCase(Locale.ROOT)
+                .replace('_', ' ');
+        table.addRow(
+                store.name(),
+                host.name(),
+                failure.isEmpty()
+                        ? DisplayFormat.valueWithUnit(host.value(), DisplayFormat.nullToEmpty(unit))
+                        : failure,
+                exclusion.isEmpty() ? "yes" : "no: " + exclusion,
+                DisplayFormat.nullToEmpty(host.detail()));
+    }
+}

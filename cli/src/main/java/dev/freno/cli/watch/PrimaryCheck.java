@@ -1,8 +1,6 @@
 package dev.freno.cli.watch;
 
-import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
-import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.FrenoServer;
@@ -36,12 +34,14 @@ public final class PrimaryCheck {
 
     private final Database database;
     private final ReplicaWatchOptions options;
+    private final DatabaseWatch watch;
     private final InstanceKey server;
     private final ServerSettings.DatabaseConnector connector;
 
     public PrimaryCheck(Database database, ReplicaWatchOptions options) {
         this.database = database;
         this.options = options;
+        this.watch = DatabaseWatch.of(database, options);
         this.server = database.url().server();
         this.connector = ServerSettings.of(new StoreDefinition(database, "roles", List.of(server), options).toStore())
                 .newConnector(TIMEOUT, new FrenoServer.SystemTimeSource());
@@ -61,9 +61,9 @@ public final class PrimaryCheck {
         ServerStatus status = probed == null ? readStatusOrError(server) : probed;
         ReportedRoles roles = computeRoles(status);
         if (!roles.isTargetPrimary()) {
-            throw new IOException(adviseWritingToPrimary(roles.sourcesOfTarget()));
+            throw new IOException(watch.adviseWritingToPrimary(roles.sourcesOfTarget()));
         }
-        requireWritableSession(session, status);
+        watch.requireWritableSession(session, hidesChannels(status));
         List<String> problems = findUnrelatedReplicas(roles);
         if (!problems.isEmpty()) {
             throw new IOException(String.join("\n", problems));
@@ -73,7 +73,7 @@ public final class PrimaryCheck {
     /** Returns a clause such as "db1:3306 is a replica of db2:3306", or nothing if the status is that of a primary. */
     public Optional<String> describeIfReplica(ServerStatus status) {
         ReportedRoles roles = computeRoles(status);
-        return roles.isTargetPrimary() ? Optional.empty() : Optional.of(describeReplica(roles.sourcesOfTarget()));
+        return roles.isTargetPrimary() ? Optional.empty() : Optional.of(watch.describeReplica(roles.sourcesOfTarget()));
     }
 
     /**
@@ -131,40 +131,6 @@ public final class PrimaryCheck {
         }
     }
 
-    private String describeReplica(List<InstanceKey> sources) {
-        return server + (isPostgres() ? " is a standby" : " is a replica of " + sources.getFirst());
-    }
-
-    private String adviseWritingToPrimary(List<InstanceKey> sources) {
-        if (isPostgres()) {
-            return describeReplica(sources) + ", to which nobody can write. Use the address of its primary"
-                    + (sources.isEmpty() ? "" : ": it replicates from " + sources.getFirst());
-        }
-        return describeReplica(sources) + ": write to that one. If both are primaries, add --ignore "
-                + sources.getFirst();
-    }
-
-    private void requireWritableSession(Connection session, ServerStatus status) throws SQLException, IOException {
-        String user = database.url().user();
-        if (isPostgres()) {
-            if (Sql.queryString(session, "SHOW transaction_read_only").equals("on")) {
-                throw new IOException("default_transaction_read_only is on for '" + user + "' on " + server
-                        + ". PGOPTIONS='-c default_transaction_read_only=off' allows this job to write");
-            }
-            return;
-        }
-        // MariaDB shows Slave_running to every account. MySQL does not have that variable.
-        if (hidesChannels(status)
-                && Sql.queryLastColumn(session, "SHOW GLOBAL STATUS LIKE 'Slave_running'")
-                        .equals("ON")) {
-            throw new IOException(server + " is a replica: write to its primary. '" + user
-                    + "' lacks the privilege to see which server that is");
-        }
-        if (!Sql.queryString(session, "SELECT @@global.read_only").matches("0|OFF")) {
-            throw new IOException(server + " is read-only. If it is the primary, run SET GLOBAL read_only = OFF");
-        }
-    }
-
     /** Returns whether a status lacks the channels because the account may not read them, rather than having none. */
     private static boolean hidesChannels(ServerStatus status) {
         boolean hasOnlyGtidPosition = status.sources().isEmpty()
@@ -199,9 +165,5 @@ public final class PrimaryCheck {
         ServerStatus status = readStatus(replica);
         ReportedRoles roles = addSources(aroundPrimary.withServer(replica, status));
         return hidesChannels(status) ? !roles.isTarget(replica) : roles.replicatesFromTarget(replica);
-    }
-
-    private boolean isPostgres() {
-        return database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL;
     }
 }

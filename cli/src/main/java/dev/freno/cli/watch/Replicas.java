@@ -2,7 +2,6 @@ package dev.freno.cli.watch;
 
 import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
-import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.postgresql.PostgresStoreKind;
 import dev.freno.server.stores.probe.AuroraReaders;
@@ -19,7 +18,7 @@ import java.util.Map;
  * @param problem why they cannot be watched, with the remedy; empty if they can
  */
 public record Replicas(List<String> names, String problem) {
-    private static final Replicas NONE = new Replicas(List.of(), "");
+    static final Replicas NONE = new Replicas(List.of(), "");
 
     /**
      * Lists PostgreSQL's physical standbys, without logical replication consumers and WAL archivers such as
@@ -34,18 +33,10 @@ public record Replicas(List<String> names, String problem) {
     /** Lists the replicas that a primary reports; none if {@code --replica} or {@code --ignore-replicas} is set. */
     public static Replicas reportedBy(Database database, Connection primary, ReplicaWatchOptions options)
             throws SQLException {
-        if (!options.findsReplicas()) {
-            return NONE;
-        }
-        boolean isMySql = database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
-        AuroraReaders.Engine engine = isMySql ? AuroraReaders.Engine.MYSQL : AuroraReaders.Engine.POSTGRESQL;
-        if (engine.isAurora(primary)) {
-            return listAuroraReaders(database, primary, engine, options);
-        }
-        return isMySql ? NONE : listStandbys(database, primary, options.ignored());
+        return options.findsReplicas() ? DatabaseWatch.of(database, options).listReportedReplicas(primary) : NONE;
     }
 
-    private static Replicas listAuroraReaders(
+    static Replicas listAuroraReaders(
             Database database, Connection writer, AuroraReaders.Engine engine, ReplicaWatchOptions options) {
         try {
             return new Replicas(
@@ -62,8 +53,7 @@ public record Replicas(List<String> names, String problem) {
         }
     }
 
-    private static Replicas listStandbys(Database database, Connection primary, List<String> ignored)
-            throws SQLException {
+    static Replicas listStandbys(Database database, Connection primary, List<String> ignored) throws SQLException {
         List<Map<String, String>> standbys = Sql.queryRows(primary, STANDBYS);
         if (standbys.stream()
                 .anyMatch(standby -> standby.getOrDefault("state", "").isEmpty())) {

@@ -1,7 +1,6 @@
 package dev.freno.cli.watch;
 
 import dev.freno.cli.login.Database;
-import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
@@ -16,7 +15,6 @@ import dev.freno.server.sources.replication.ReplicationDiscovery;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,44 +51,20 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
      *     for replicas, because a lag metric would refuse checks even without any
      */
     public StoreConfig storeConfigForJob(@Nullable Double maxBusy, boolean canMeasureLag) {
-        boolean runsDiscovery = isMySql() && options.findsReplicas();
         List<InstanceKey> named = options.ignoresReplicas()
                 ? List.of()
                 : options.replicas().stream()
                         .filter(replica -> !options.ignoresServer(replica))
                         .toList();
-        // A MySQL primary is probed as the value of Primary, and needs no place among named replicas.
-        List<InstanceKey> hosts = isMySql() && !named.isEmpty()
-                ? named
-                : Stream.concat(Stream.of(database.url().server()), named.stream())
-                        .toList();
         // The primary never limits a single worker, so its sessions need not be counted.
         StoreDefinition store =
-                new StoreDefinition(database, JOB_STORE, hosts, options).withTurns(TurnSettings.Mode.REPLICAS);
-        if (runsDiscovery) {
-            store.withHostsAsSeeds().withoutGaleraNodes();
-        }
-        if (isMySql() && (runsDiscovery ? !canMeasureLag : named.isEmpty())) {
-            // A store needs a metric. This one needs no privilege, and is only recorded. It must be quick,
-            // because jobs count a running probe as a session of the application.
-            store.withFixedPrimary()
-                    .withMetric("load", "MetricQuery", "select 0")
-                    .withMetric("load", "ThrottleThreshold", StoreDefinition.MAX_THREADS_RUNNING)
-                    .withMetric("load", "Watch", true);
-        } else if (isMySql()) {
-            store.withFixedPrimary().withMetric("lag");
-        } else if (options.ignoresReplicas()) {
-            // A store without any metric would get the default metric "standbys", and wait for the standbys after all.
-            store.withMetric("lag", "Watch", true);
-        } else if (named.isEmpty()) {
-            store.withMetric("standbys");
-        }
+                watch().defineJobStore(JOB_STORE, named, canMeasureLag).withTurns(TurnSettings.Mode.REPLICAS);
         if (maxBusy != null) {
             store.withMetric("busy", "MetricQuery", "busy").withMetric("busy", "ThrottleThreshold", maxBusy);
             // Only a job without turns slows down as the sessions approach this limit.
             store.withTurns(TurnSettings.Mode.OFF);
         }
-        return runsDiscovery ? withDiscovery(store) : store.toStore();
+        return store.areHostsSeeds() ? withDiscovery(store) : store.toStore();
     }
 
     private StoreConfig withDiscovery(StoreDefinition store) {
@@ -115,16 +89,11 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
         if (options.turns() != TurnSettings.DEFAULT.mode()) {
             definition.withTurns(options.turns());
         }
-        if (isMySql()) {
-            return definition.withMetric("lag").withLoadMetricWhileNoReplicaCounts();
-        }
-        return options.replicas().isEmpty()
-                ? definition.withMetric("standbys", "MetricQuery", "standbys-until-skipped")
-                : definition;
+        return watch().addServiceMetrics(definition);
     }
 
-    private boolean isMySql() {
-        return database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
+    private DatabaseWatch watch() {
+        return DatabaseWatch.of(database, options);
     }
 
     /** Runs one round of the store's discovery. Blocks for some seconds if a server does not answer. */
@@ -152,9 +121,6 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
             return "Watching " + Replicas.formatNames(names) + ", limit "
                     + DisplayFormat.formatNumber(options.maxLagSeconds()) + " s of lag";
         }
-        return !isComplete
-                ? "Watching no replicas yet"
-                : "No replicas to watch"
-                        + (isMySql() ? ", limit " + StoreDefinition.MAX_THREADS_RUNNING + " running threads" : "");
+        return isComplete ? watch().describeServiceWithoutReplicas() : "Watching no replicas yet";
     }
 }

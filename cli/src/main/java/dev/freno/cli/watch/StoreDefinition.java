@@ -1,7 +1,6 @@
 package dev.freno.cli.watch;
 
 import dev.freno.cli.login.Database;
-import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.TurnSettings;
 import dev.freno.server.Features;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Builds the store configuration for {@code --database}, either for a node in this process or as JSON for {@code freno
@@ -32,6 +30,7 @@ final class StoreDefinition {
     private final Database database;
     private final String name;
     private final ReplicaWatchOptions options;
+    private final DatabaseWatch watch;
     private final Map<String, Object> cluster = new LinkedHashMap<>();
     private final Map<String, Object> metrics = new LinkedHashMap<>();
     private final List<InstanceKey> hosts;
@@ -47,10 +46,9 @@ final class StoreDefinition {
         this.name = name;
         this.hosts = List.copyOf(hosts);
         this.options = options;
+        this.watch = DatabaseWatch.of(database, options);
         this.ignored = new ArrayList<>(options.ignored());
-        if (database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL) {
-            cluster.put("Database", database.url().database());
-        }
+        cluster.putAll(watch.clusterKeys());
         cluster.put("ThrottleThreshold", options.maxLagSeconds());
     }
 
@@ -107,6 +105,10 @@ final class StoreDefinition {
         return this;
     }
 
+    boolean areHostsSeeds() {
+        return areHostsSeeds;
+    }
+
     /**
      * Returns the store configuration for a node in this process, which uses the command's own database login.
      *
@@ -132,7 +134,7 @@ final class StoreDefinition {
         if (!ignored.isEmpty()) {
             keys.put(
                     "IgnoreHosts",
-                    ignored.stream().flatMap(this::toIgnoreHostsPatterns).toList());
+                    ignored.stream().flatMap(watch::toIgnoreHostsPatterns).toList());
         }
         Map<String, Object> discovery = new LinkedHashMap<>();
         discovery.put(
@@ -150,16 +152,6 @@ final class StoreDefinition {
         Map<String, Object> section = new LinkedHashMap<>(login);
         section.put("Clusters", Map.of(name, keys));
         return renderJson(Map.of(database.url().kind().section, section), indent);
-    }
-
-    /**
-     * Returns the {@code IgnoreHosts} patterns for a value of {@code --ignore}. On PostgreSQL, {@code --ignore cdc}
-     * also matches the replication slot and the standby of that name.
-     */
-    private Stream<String> toIgnoreHostsPatterns(String ignored) {
-        return database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL
-                ? Stream.of("=" + ignored, "=slot." + ignored, "=standby." + ignored)
-                : Stream.of("=" + ignored);
     }
 
     private static String renderJson(Object value, String indent) {

@@ -1,0 +1,88 @@
+package dev.freno.cli.watch;
+
+import dev.freno.change.sql.Sql;
+import dev.freno.cli.login.Database;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.probe.AuroraReaders;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Watches MySQL or MariaDB, where freno logs in to each replica. */
+record MySqlWatch(Database database, ReplicaWatchOptions options) implements DatabaseWatch {
+    @Override
+    public Map<String, Object> clusterKeys() {
+        return Map.of();
+    }
+
+    @Override
+    public Stream<String> toIgnoreHostsPatterns(String ignored) {
+        return Stream.of("=" + ignored);
+    }
+
+    @Override
+    public StoreDefinition defineJobStore(String name, List<InstanceKey> named, boolean canMeasureLag) {
+        // The primary is probed as the value of Primary, and needs no place among named replicas.
+        List<InstanceKey> hosts = named.isEmpty() ? List.of(database.url().server()) : named;
+        StoreDefinition store = new StoreDefinition(database, name, hosts, options).withFixedPrimary();
+        if (options.findsReplicas()) {
+            store.withHostsAsSeeds().withoutGaleraNodes();
+        }
+        if (options.findsReplicas() ? canMeasureLag : !named.isEmpty()) {
+            return store.withMetric("lag");
+        }
+        // A store needs a metric. This one needs no privilege, and is only recorded. It must be quick,
+        // because jobs count a running probe as a session of the application.
+        return store.withMetric("load", "MetricQuery", "select 0")
+                .withMetric("load", "ThrottleThreshold", StoreDefinition.MAX_THREADS_RUNNING)
+                .withMetric("load", "Watch", true);
+    }
+
+    @Override
+    public StoreDefinition addServiceMetrics(StoreDefinition store) {
+        return store.withMetric("lag").withLoadMetricWhileNoReplicaCounts();
+    }
+
+    @Override
+    public String describeServiceWithoutReplicas() {
+        return "No replicas to watch, limit " + StoreDefinition.MAX_THREADS_RUNNING + " running threads";
+    }
+
+    @Override
+    public Replicas listReportedReplicas(Connection primary) throws SQLException {
+        AuroraReaders.Engine engine = AuroraReaders.Engine.MYSQL;
+        return engine.isAurora(primary)
+                ? Replicas.listAuroraReaders(database, primary, engine, options)
+                : Replicas.NONE;
+    }
+
+    @Override
+    public String describeReplica(List<InstanceKey> sources) {
+        return database.url().server() + " is a replica of " + sources.getFirst();
+    }
+
+    @Override
+    public String adviseWritingToPrimary(List<InstanceKey> sources) {
+        return describeReplica(sources) + ": write to that one. If both are primaries, add --ignore "
+                + sources.getFirst();
+    }
+
+    @Override
+    public void requireWritableSession(Connection session, boolean hidesChannels) throws SQLException, IOException {
+        String user = database.url().user();
+        InstanceKey server = database.url().server();
+        // MariaDB shows Slave_running to every account. MySQL does not have that variable.
+        if (hidesChannels
+                && Sql.queryLastColumn(session, "SHOW GLOBAL STATUS LIKE 'Slave_running'")
+                        .equals("ON")) {
+            throw new IOException(server + " is a replica: write to its primary. '" + user
+                    + "' lacks the privilege to see which server that is");
+        }
+        if (!Sql.queryString(session, "SELECT @@global.read_only").matches("0|OFF")) {
+            throw new IOException(server + " is read-only. If it is the primary, run SET GLOBAL read_only = OFF");
+        }
+    }
+}

@@ -82,14 +82,6 @@ public final class JsonFields extends LinkedHashMap<String, @Nullable Object> {
         };
     }
 
-    /** Merges this JSON object and the argument into a new object. If both have a field, the argument's value wins. */
-    public JsonFields mergedWith(JsonFields newer) {
-        JsonFields all = new JsonFields();
-        all.putAll(this);
-        all.putAll(newer);
-        return all;
-    }
-
     /**
      * Returns a copy that is safe to display: each string value is sanitized by {@link TextSanitizer}. Keys are unchanged.
      */

@@ -51,10 +51,6 @@ public final class JsonWriter {
         return json.open('{', '}');
     }
 
-    public static JsonWriter startArray() {
-        return new JsonWriter().open('[', ']');
-    }
-
     private JsonWriter open(char bracket, char end) {
         text.append(bracket);
         closingBrackets.append(end);

@@ -92,19 +92,6 @@ final class UnchunkableClauseCheck {
         }
     }
 
-    /** Returns whether the select list of the {@code SELECT} at a token has no {@code DISTINCT}, window or aggregate. */
-    static boolean worksRowByRow(Connection connection, Dialect dialect, SqlTemplate sql, int token)
-            throws SQLException {
-        for (Select select : sql.tree().descendants(Select.class)) {
-            if (select.span().start() == token) {
-                return !select.isDistinct()
-                        && !callsWindowFunction(select)
-                        && !new AggregateFinder(connection, dialect, select).containsAggregate(selectedValues(select));
-            }
-        }
-        return false;
-    }
-
     private static List<Expression> selectedValues(Select select) {
         return select.items().stream().map(QueryBody.SelectItem::value).toList();
     }

@@ -278,9 +278,4 @@ public final class ExpressionEffects {
     public boolean isFreeOfSideEffects() {
         return unknowns.isEmpty() && writingRoutines.isEmpty() && orderDependentCall.isEmpty();
     }
-
-    /** Whether evaluating the SQL twice on the same data certainly has the same result as evaluating it once. */
-    public boolean isDeterministic() {
-        return isFreeOfSideEffects() && !isRandom && !readsClock;
-    }
 }

@@ -20,7 +20,6 @@ import picocli.CommandLine.Spec;
             FaultsBench.class,
             LagBench.class,
             OrphanPurgeBench.class,
-            PostgresBench.class,
             ProbeBench.class,
             ReactionTimeBench.class,
             SimulationBench.class,

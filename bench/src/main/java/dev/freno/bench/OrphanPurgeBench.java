@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -36,19 +37,8 @@ final class OrphanPurgeBench extends Bench {
             description = "About how many orphans each purge deletes (default: ${DEFAULT-VALUE}).")
     List<Integer> sizes = List.of();
 
-    @Option(
-            names = "--server",
-            paramLabel = "NAME",
-            split = ",",
-            defaultValue = "mariadb,postgresql",
-            description = "On which servers: mariadb, postgresql, mysql (default: ${DEFAULT-VALUE}).")
-    List<String> servers = List.of();
-
-    @Option(
-            names = "--mysql",
-            paramLabel = "DIRECTORY",
-            description = "Where MySQL is, such as an unpacked archive (default: ${DEFAULT-VALUE}).")
-    Path mySql = Path.of("/");
+    @Mixin
+    PurgeRunner runner = new PurgeRunner();
 
     @Override
     void validateOptions() {
@@ -56,21 +46,14 @@ final class OrphanPurgeBench extends Bench {
             requireOptionAtLeast(LEAST_ORPHANS, "--rows", orphans);
             requireValidOption(orphans <= MOST_ORPHANS, "--rows must be " + MOST_ORPHANS + " or less, not " + orphans);
         }
-        validateServerOption(servers);
+        validateServerOption(runner.servers);
     }
 
     @Override
-    void measure() throws IOException, SQLException {
+    void measure() throws IOException, SQLException, InterruptedException {
         out.println("| server | orphans | time | peak memory | transactions | the largest | as rows |");
         out.println("|---|---|---|---|---|---|---|");
-        int mostOrphans = sizes.stream().mapToInt(rows -> rows).max().orElseThrow();
-        for (String name : servers) {
-            try (PurgeBenchServer server = PurgeBenchServer.start(name, mySql, mostOrphans)) {
-                for (int orphans : sizes) {
-                    measureOrphanPurge(server, orphans);
-                }
-            }
-        }
+        runner.run(sizes, this::measureOrphanPurge);
     }
 
     private void measureOrphanPurge(PurgeBenchServer server, int wantedOrphans) throws IOException, SQLException {
@@ -84,10 +67,7 @@ final class OrphanPurgeBench extends Bench {
         long beganNanos = System.nanoTime();
         long peakKibibytes = runFrenoChange(server);
         double seconds = (System.nanoTime() - beganNanos) / 1e9;
-        long left = server.queryLong("select count(*) from orders where " + CONDITION);
-        if (left > 0) {
-            throw new GuaranteeViolatedException("freno change has left " + left + " orphans");
-        }
+        server.requireNoMatchingOrders("freno change", CONDITION);
         long deleted = rowsBefore - server.queryLong("select count(*) from orders");
         LongSummaryStatistics transactions = server.transactionSizes();
         out.printf(
@@ -104,15 +84,7 @@ final class OrphanPurgeBench extends Bench {
 
     /** Runs {@code freno change} to purge the orphans, and returns the process's peak resident memory in KiB. */
     private long runFrenoChange(PurgeBenchServer server) throws IOException {
-        List<String> command = ChildProcess.appendArguments(
-                launcher,
-                "change",
-                "--database",
-                server.databaseUrl(),
-                "--delete-from",
-                "orders",
-                "--where",
-                CONDITION);
+        List<String> command = server.frenoChangeCommand(launcher, "orders", CONDITION);
         if (server.databaseUrl().startsWith("postgresql")) {
             // Make freno ignore the benchmark's own logical replication slot. The slot is read only after the purge, so
             // freno would otherwise wait for the slot to catch up.

@@ -1,5 +1,6 @@
 package dev.freno.bench;
 
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
@@ -131,6 +132,18 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
      * PostgreSQL's logical decoding.
      */
     abstract LongSummaryStatistics transactionSizes() throws SQLException;
+
+    final List<String> frenoChangeCommand(List<String> launcher, String table, String condition) {
+        return ChildProcess.appendArguments(
+                launcher, "change", "--database", databaseUrl(), "--delete-from", table, "--where", condition);
+    }
+
+    final void requireNoMatchingOrders(String tool, String condition) throws SQLException {
+        long left = queryLong("select count(*) from orders where " + condition);
+        if (left > 0) {
+            throw new GuaranteeViolatedException(tool + " has left " + left + " rows");
+        }
+    }
 
     final int port() {
         return server.port();

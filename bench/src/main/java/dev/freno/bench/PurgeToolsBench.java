@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -47,6 +48,9 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
             description = "How many rows the tables have, such as 1000000,10000000 (default: ${DEFAULT-VALUE}).")
     List<Integer> sizes = List.of();
 
+    @Mixin
+    PurgeRunner runner = new PurgeRunner();
+
     @Option(
             names = "--nightly",
             paramLabel = "N",
@@ -62,20 +66,6 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
 
     @Option(names = "--scattered", description = "The dates do not follow the primary key.")
     boolean isScattered;
-
-    @Option(
-            names = "--server",
-            paramLabel = "NAME",
-            split = ",",
-            defaultValue = "mariadb,postgresql",
-            description = "On which servers: mariadb, postgresql, mysql (default: ${DEFAULT-VALUE}).")
-    List<String> servers = List.of();
-
-    @Option(
-            names = "--mysql",
-            paramLabel = "DIRECTORY",
-            description = "Where MySQL is, such as an unpacked archive (default: ${DEFAULT-VALUE}).")
-    Path mySql = Path.of("/");
 
     /**
      * How many times each purge tool is run on an empty table to measure its startup time. The shortest time is used.
@@ -117,37 +107,20 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
         requireOptionAtLeast(1, "--nightly", nightly);
         sizes.forEach(rows -> requireValidOption(
                 rows >= 4 * nightly, "--rows must be at least four times --nightly, and " + rows + " is less"));
-        validateServerOption(servers);
+        validateServerOption(runner.servers);
     }
 
     @Override
     void measure() throws IOException, SQLException, InterruptedException {
-        int mostRows = sizes.stream().mapToInt(rows -> rows).max().orElseThrow();
-        Path directory = Files.createTempDirectory("freno-bench-");
-        for (String server : servers) {
-            try (PurgeBenchServer purged = PurgeBenchServer.start(server, mySql, mostRows)) {
-                for (int rows : sizes) {
-                    comparePurgeTools(purged, rows, purgeTools(purged, directory.resolve("log")));
-                }
-            }
-        }
+        Path log = Files.createTempDirectory("freno-bench-").resolve("log");
+        runner.run(sizes, (server, rows) -> comparePurgeTools(server, rows, purgeTools(server, log)));
     }
 
     private Map<String, PurgeTool> purgeTools(PurgeBenchServer server, Path log) {
         Map<String, PurgeTool> tools = new LinkedHashMap<>();
         tools.put(
                 "freno change",
-                (table, condition) -> runExternalTool(
-                        log,
-                        ChildProcess.appendArguments(
-                                launcher,
-                                "change",
-                                "--database",
-                                server.databaseUrl(),
-                                "--delete-from",
-                                table,
-                                "--where",
-                                condition)));
+                (table, condition) -> runExternalTool(log, server.frenoChangeCommand(launcher, table, condition)));
         Optional<Path> archiver = Program.PT_ARCHIVER.find();
         if (archiver.isPresent() && server.databaseUrl().startsWith("mysql")) {
             tools.put(
@@ -283,10 +256,7 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
             seconds = measurePurgeSeconds(name, tool, "orders", condition);
         }
         long read = server.rowsRead() - readBefore;
-        long left = server.queryLong(matching);
-        if (left > 0) {
-            throw new GuaranteeViolatedException(name + " has left " + left + " rows");
-        }
+        server.requireNoMatchingOrders(name, condition);
         return new PurgeResult((double) read / deleted, seconds, seconds - start, slowdown);
     }
 

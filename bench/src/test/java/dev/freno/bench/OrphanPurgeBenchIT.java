@@ -18,7 +18,7 @@ class OrphanPurgeBenchIT {
         OrphanPurgeBench bench = new OrphanPurgeBench();
         bench.launcher = FrenoCommandLines.launcherCommand();
         bench.sizes = List.of(900);
-        bench.servers = List.of("postgresql");
+        bench.runner.servers = List.of("postgresql");
         bench.out = new PrintStream(out, true, StandardCharsets.UTF_8);
         bench.measure();
 

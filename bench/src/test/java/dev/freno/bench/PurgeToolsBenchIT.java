@@ -21,7 +21,7 @@ class PurgeToolsBenchIT {
         PurgeToolsBench bench = new PurgeToolsBench();
         bench.launcher = FrenoCommandLines.launcherCommand();
         bench.sizes = List.of(4_000);
-        bench.servers = List.of(server);
+        bench.runner.servers = List.of(server);
         bench.nightly = 1_000;
         bench.startupRuns = 1;
         // The scenario HALF is left out: it differs from ALL only in the number of deleted rows.

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A temporary directory, by default under {@code java.io.tmpdir}, that is removed on close or when this JVM ends. */
+/** A temporary directory that is removed on close or when this JVM ends. */
 class TemporaryDirectory implements AutoCloseable {
     private static final long REMOVAL_LIMIT_SECONDS = 120;
+    private static final Path MEMORY = Path.of("/dev/shm");
+    private static final long LEAST_FREE_MEMORY_BYTES = 6L << 30;
 
     /**
      * A shell script that removes the temporary directory when the script's stdin closes, which also happens when this
@@ -35,7 +37,7 @@ class TemporaryDirectory implements AutoCloseable {
     private final Process remover;
 
     TemporaryDirectory() {
-        this(Path.of(System.getProperty("java.io.tmpdir")));
+        this(mayUseMemory() ? MEMORY : Path.of(System.getProperty("java.io.tmpdir")));
     }
 
     TemporaryDirectory(Path parent) {
@@ -45,6 +47,28 @@ class TemporaryDirectory implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         remover = ChildProcess.startShellScript(REMOVE_AT_END, List.of(path.toString()), Redirect.DISCARD);
+    }
+
+    /**
+     * Returns whether a server's files may be kept in memory, because InnoDB would flush them to disk for each table that
+     * a test creates. Only the JVMs of tests have the property, so benchmarks and the demo always use the disk.
+     */
+    private static boolean mayUseMemory() {
+        return System.getProperty("freno.lab.process") != null
+                && MEMORY.toFile().getUsableSpace() >= LEAST_FREE_MEMORY_BYTES
+                && allowsPrograms(MEMORY);
+    }
+
+    /** PostgreSQL is unpacked beside its data, and cannot start from a file system that is mounted with noexec. */
+    private static boolean allowsPrograms(Path directory) {
+        try {
+            Path file = Files.createTempFile(directory, "freno-lab-", null);
+            boolean isExecutable = file.toFile().setExecutable(true) && Files.isExecutable(file);
+            Files.delete(file);
+            return isExecutable;
+        } catch (IOException readOnly) {
+            return false;
+        }
     }
 
     final Path path() {

@@ -12,7 +12,7 @@
   <description>The oracles, the benchmarks and the demo, apart from what is installed on servers</description>
 
   <properties>
-    <lab.place>2</lab.place>
+    <lab.place>6</lab.place>
     <it.forks>2</it.forks>
   </properties>
 

@@ -14,7 +14,7 @@
   <properties>
     <!-- The Java client needs this module. -->
     <bytecode.release>17</bytecode.release>
-    <lab.place>2</lab.place>
+    <lab.place>6</lab.place>
     <it.forks>2</it.forks>
   </properties>
 

@@ -13,7 +13,8 @@
 
   <properties>
     <lab.place>3</lab.place>
-    <it.forks>2</it.forks>
+    <!-- Most of these tests run when no other module is left to use the processors. -->
+    <it.forks>3</it.forks>
   </properties>
 
   <dependencies>

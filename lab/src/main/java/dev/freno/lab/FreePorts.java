@@ -25,7 +25,7 @@ public final class FreePorts {
      * The range of test ports is split into this many parts, so that test JVMs that run in parallel never pick the same
      * port. The build gives each JVM a number, from 1, that selects its part.
      */
-    private static final int PARTS = 8;
+    private static final int PARTS = 9;
 
     private static final int JVM_NUMBER = Integer.getInteger("freno.lab.process", 0);
     private static final int WIDTH = JVM_NUMBER == 0 ? HIGHEST - LOWEST : (HIGHEST - LOWEST) / PARTS;

@@ -11,13 +11,12 @@ import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the jobs of {@code docs/clients.md}, with the drivers that Debian has. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -25,11 +24,44 @@ class DocumentedDeletesIT {
     private static final String DEBIAN_PYTHON = "PYTHONPATH=/usr/lib/python3/dist-packages";
     private static final int ROWS = 1500;
 
-    /** For each language, a command that tests whether the database driver is installed. */
-    private static final Map<String, List<String>> DRIVERS = Map.of(
-            "python", List.of("/usr/bin/env", DEBIAN_PYTHON, "python3", "-c", "import pymysql; print('here')"),
-            "ruby", List.of("ruby", "-e", "require 'mysql2'; puts 'here'"),
-            "sh", List.of("sh", "-c", "command -v mariadb && echo here"));
+    /**
+     * A job of the page.
+     *
+     * @param marker a text that only this job's code block contains, among the blocks of its language
+     * @param imports code that fails unless the job's libraries are installed
+     * @param setup what an application of the job's framework would provide
+     */
+    private record Example(String name, String language, String marker, String imports, String setup) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    private static List<Example> examples() {
+        return List.of(
+                new Example("python", "python", "LIMIT 500", "import pymysql", ""),
+                new Example("ruby", "ruby", "LIMIT 500", "require 'mysql2'", ""),
+                new Example("sh", "sh", "LIMIT 500", "command -v mariadb", ""),
+                new Example("rails", "ruby", "in_batches", "require 'mysql2'; require 'active_record'", """
+    ActiveRecord::Base.establish_connection(
+      adapter: "mysql2", host: "db1", username: "archiver", password: "secret", database: "shop")
+    class Order < ActiveRecord::Base; end
+    """),
+                new Example("django", "python", "django", "import pymysql, django.conf", """
+    pymysql.install_as_MySQLdb()
+    login = dict(host="db1", user="archiver", password="secret")
+    django.conf.settings.configure(
+        DATABASES={"default": {"ENGINE": "django.db.backends.mysql", "NAME": "shop", "OPTIONS": login}})
+    django.setup()
+    from django.db import models
+    class Order(models.Model):
+        created = models.DateField()
+        class Meta:
+            app_label = db_table = "orders"
+    Order.objects.count()  # Opens the connection that the test ends.
+    """));
+    }
 
     private final CommandNode node = CommandNode.shared();
     private final MariaDbTestServer server = SharedTestCluster.cluster().primary();
@@ -39,24 +71,30 @@ class DocumentedDeletesIT {
      * also failed if the server had closed their connection during the wait.
      */
     @ParameterizedTest
-    @ValueSource(strings = {"python", "ruby", "sh"})
-    void documentedDeleteJobWaitsOutsideATransactionAndSurvivesALostConnection(String language, @TempDir Path directory)
+    @MethodSource("examples")
+    void documentedDeleteJobWaitsOutsideATransactionAndSurvivesALostConnection(Example example, @TempDir Path directory)
             throws IOException {
-        try (ChildProcess driver = ChildProcess.start(DRIVERS.get(language), directory.resolve("driver"))) {
+        String language = example.language();
+        List<String> importLibraries = List.of(
+                "/usr/bin/env",
+                DEBIAN_PYTHON,
+                language.equals("python") ? "python3" : language,
+                language.equals("ruby") ? "-e" : "-c",
+                example.imports());
+        try (ChildProcess libraries = ChildProcess.start(importLibraries, directory.resolve("libraries"))) {
             assumeTrue(
-                    driver.awaitSuccessfulExit(NodeUnderTest.SOON)
-                            && driver.logTail().contains("here"),
-                    "the database driver for " + language
-                            + " is not installed; on Debian: apt-get install python3-pymysql ruby-mysql2 mariadb-client");
+                    libraries.awaitSuccessfulExit(NodeUnderTest.SOON),
+                    "the libraries for " + example + " are not installed; on Debian: apt-get install"
+                            + " python3-pymysql python3-django ruby-mysql2 ruby-activerecord mariadb-client");
         }
-        String name = "deletes_" + language;
+        String name = "deletes_" + example;
         server.execute("create database " + name);
         server.execute("create table " + name + ".orders (id int primary key, created date not null, key (created))");
         server.execute(
                 "insert into %1$s.orders select seq, '2020-01-01' from %1$s.seq_1_to_%2$d".formatted(name, ROWS));
         node.runAsOperator("throttle", name);
         try (ChildProcess job = new ClientScriptRunner(directory)
-                .start("job", language, job(language, name), List.of("FRENO_URL=" + node.url(), DEBIAN_PYTHON))) {
+                .start("job", language, job(example, name), List.of("FRENO_URL=" + node.url(), DEBIAN_PYTHON))) {
             eventually("it waits", NodeUnderTest.SOON, job::logTail, log -> log.contains("must wait on main1"));
 
             server.execute("update " + name + ".orders set created = '2030-01-01' where id <= 300");
@@ -80,13 +118,14 @@ class DocumentedDeletesIT {
     }
 
     /** Returns the documented job, adapted to the test database. */
-    private String job(String language, String name) throws IOException {
+    private String job(Example example, String name) throws IOException {
         DatabaseAccount user = SharedTestCluster.cluster().rootUser();
         String text = DocumentedCommandsIT.blocks().stream()
                 .filter(block ->
-                        block.page().equals("clients.md") && block.language().equals(language))
+                        block.page().equals("clients.md") && block.language().equals(example.language()))
                 .map(DocumentedCommandsIT.Block::text)
-                .filter(lines -> lines.contains("LIMIT 500"))
+                .filter(lines -> lines.contains(example.marker()))
+                .map(lines -> example.setup().isEmpty() ? lines : example.imports() + "\n" + example.setup() + lines)
                 .findFirst()
                 .orElseThrow();
         String login = "mariadb -h%s -P%d -u%s -p%s -N %s"

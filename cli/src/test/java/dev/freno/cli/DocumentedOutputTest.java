@@ -59,7 +59,6 @@ class DocumentedOutputTest {
             "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // CheckContractTest
             "http.md: $ printf 'get freno/mysql/main1\\r\\nquit\\r\\n' | nc memcache1 11211",
             "clients.md: freno: archiver must wait on main1: Threshold exceeded (replica-2:3306)",
-            "start.md: freno: archiver must wait on shop: held by the rule for archiver (first trial)",
             "alerts.md: http://freno.example.com:9777/alert/archiver?store=main1&for=15m",
             "migrating.md: backend freno",
             "rights.md: host  shop  freno  192.0.2.10/32  scram-sha-256");
@@ -82,7 +81,6 @@ class DocumentedOutputTest {
         APPS_AT_WORK("slow-jobs.md", "$ freno status", DocumentedOutputTest::appsAtWork),
         WAITS("slow-jobs.md", "$ freno status --app archiver --since 12h", DocumentedOutputTest::waits),
         SERVE_DATABASE("start.md", "shop on db1 (MariaDB 11.4)", DocumentedOutputTest::serveDatabase),
-        STATUS_WITH_HOSTS("start.md", "shop accepts writes.", DocumentedOutputTest::statusWithHosts),
         STATUS("on-call.md", "$ freno status", DocumentedOutputTest::status),
         EXPLAIN("on-call.md", "$ freno explain --app archiver --store main1", DocumentedOutputTest::explain),
         EXPLAIN_TURNS("turns.md", "$ freno explain --app purge --store main1", DocumentedOutputTest::explainTurns),
@@ -135,7 +133,9 @@ class DocumentedOutputTest {
 
     private static List<Sample> samples() throws IOException {
         List<Sample> samples = new ArrayList<>();
-        for (DocumentedCommandsIT.Block block : DocumentedCommandsIT.blocks()) {
+        List<DocumentedCommandsIT.Block> blocks = new ArrayList<>(DocumentedCommandsIT.blocks());
+        blocks.removeAll(ServiceTutorialIT.steps());
+        for (DocumentedCommandsIT.Block block : blocks) {
             if (block.page().equals("change.md")) {
                 continue; // Tutorial compares these with the output of real jobs.
             }
@@ -200,17 +200,6 @@ class DocumentedOutputTest {
                         new StoreKey("mysql", "shop"),
                         "Rules and known servers are kept in /home/ann/.local/state/freno/databases")
                 + "\n";
-    }
-
-    private String statusWithHosts() {
-        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
-                {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
-                 "Stores": [{"Name": "mysql/shop", "Short": "shop", "Threshold": 1, "Unit": "s", "Reason": "OK",
-                             "Value": 0.012, "Load": 0.012, "Waiting": [],
-                             "Hosts": [{"Name": "db2:3306", "Value": 0.012},
-                                       {"Name": "db3:3306", "Value": 0.009}]}]}""")) {
-            return run(node, "status", "--hosts");
-        }
     }
 
     private String status() {

@@ -114,7 +114,7 @@ final class Tutorial {
                 .contains("100000");
     }
 
-    private static Pattern patternOf(String sample) {
+    static Pattern patternOf(String sample) {
         return Pattern.compile(
                 Stream.of(sample.strip().split("\\s*…\\s*"))
                         .map(text -> Stream.of(text.split(NUMBER, -1))

@@ -59,7 +59,6 @@ class DocumentedOutputTest {
             "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // CheckContractTest
             "http.md: $ printf 'get freno/mysql/main1\\r\\nquit\\r\\n' | nc memcache1 11211",
             "clients.md: freno: archiver must wait on main1: Threshold exceeded (replica-2:3306)",
-            "alerts.md: http://freno.example.com:9777/alert/archiver?store=main1&for=15m",
             "migrating.md: backend freno",
             "rights.md: host  shop  freno  192.0.2.10/32  scram-sha-256");
 

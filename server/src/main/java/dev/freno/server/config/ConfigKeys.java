@@ -106,7 +106,7 @@ public final class ConfigKeys {
                 TurnApps | list of strings | [] | | apps whose plain checks [take turns by a delayed answer](turns.md#the-originals-ruby-gem)
                 Foresight | boolean | false | guards, rare | refuse writes when the lag is [about to pass the threshold](lag.md#foresight)
                 ProbeIntervalMillis | integer, 1–60000 | 50 | rare | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#queries)
-                MaxProbeMillis | integer, 0–60000 | 500 | rare | probe interval for hosts whose lag is [far below the threshold](lag.md#how-often-hosts-are-asked); 0 turns this slower probing off
+                MaxProbeMillis | integer, 0–60000 | 500 | rare | probe interval for hosts whose lag is [far below the threshold](databases.md#queries); 0 turns this slower probing off
                 DormantProbeMillis | integer, 0–300000 | 0 | rare | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
                 ProbeDeadlineMillis | integer, 1–60000 | 1000 | rare | timeout for connecting to a host, and for each query
                 CacheMillis | integer, 0–86400000 | 0 | original, rare | how long the result of a successful probe is reused. A lag that is measured by position or heartbeat is not reused once it may have grown past the threshold

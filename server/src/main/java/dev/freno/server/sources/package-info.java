@@ -7,6 +7,12 @@
  * its status to "DRAIN (agent)". Dropping db2 would hide the lag, so db2 stays in the store while it responds to
  * probes. If an operator sets db2 to MAINT instead, db2 leaves the store at the next refresh.
  *
+ * <p>An address can move while its connections stay open, so freno repeats its logins every six seconds. A rejected
+ * password is tried again after 12 seconds, and later once a minute; a changed password file is tried within six
+ * seconds. If wrong passwords can lock a MySQL or MariaDB account ({@code FAILED_LOGIN_ATTEMPTS},
+ * {@code max_password_errors}, LDAP or PAM), the password is not tried again, and after {@code ALTER USER}, nodes and
+ * stores agree by {@code GET_LOCK} that only one of them tries it. freno detects no such policy on PostgreSQL.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>Why does a host that is no longer listed stay for five minutes?</b> If the host was dropped at once, each

@@ -8,6 +8,9 @@
  * {@code postgresql}. {@code topology} finds the server's primary, {@code lag} converts the two positions into seconds,
  * and {@code check} publishes the result for checks. {@code report} describes the store for operators.
  *
+ * <p>A changed store replaces the running one as soon as its hosts have been probed. The wait for those probes is ten
+ * seconds, or two seconds more than the lag threshold if that is longer, and at most five minutes.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>Why is a changed store built again, next to the old one?</b> Nearly every key changes which queries are sent,

@@ -15,7 +15,7 @@ public final class WebhooksFeatureFactory implements FeatureFactory {
     @Override
     public Map<String, String> keyDescriptions() {
         return Map.of("node", """
-                Webhooks | object | | live | [webhooks to notify](alerts.md#notify-your-chat), under names of your choice. Each is a URL, or an object with the keys below
+                Webhooks | object | | live | [webhooks to notify](metrics.md#notify-your-chat), under names of your choice. Each is a URL, or an object with the keys below
                 """, "webhooks Webhooks.<name>", """
                 URL | string | | | required: the URL to which freno posts notifications
                 Token | string | "" | | bearer token

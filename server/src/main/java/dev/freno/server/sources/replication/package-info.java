@@ -19,6 +19,33 @@
  * <p>Whatever prevents a complete list, such as a missing privilege, is a
  * {@link dev.freno.server.sources.ReplicationFindings.Problem}, and the store refuses checks until it is solved.
  *
+ * <p><b>What is followed.</b> Of a seed and another address of the same MySQL server, freno keeps the other address,
+ * because a seed may lead elsewhere after a switchover; only {@code localhost} is kept. With {@code Primary}, seeds
+ * are kept, and replication is followed only downwards. The other sources of a multi-source replica, ignored servers,
+ * and skipped servers without replication with the store are not followed. Discovery stays connected to a skipped
+ * server, which after a failover may be the only one that reports the new primary. On PostgreSQL,
+ * {@code pg_stat_wal_receiver} leads to the primary. Standbys that receive no WAL are looked for at the seeds, and
+ * after a promotion at the former primary, the former standbys, and the hosts in {@code primary_conninfo}. A refused
+ * login is repeated after at most 8 seconds.
+ *
+ * <p><b>Identity.</b> A server's location is its host name, port and data directory. A MariaDB server is recognised
+ * by its {@code server_id} or its location, and a MySQL server by its {@code server_uuid}, or by both of those. So a
+ * server that loses its history by {@code RESET MASTER} or a restore keeps its cluster's known servers. Two servers
+ * that look alike and answer at the same time, as pods of one manifest do, count as two. A seed that rejects the
+ * login holds no jobs if its connection id shows that it is still the same server.
+ *
+ * <p><b>Programs that read the binary log</b> are listed like replicas. One that disconnects is forgotten if it had
+ * another account than the known replicas, also worked in a schema of a primary without replicas, or was listed for
+ * less than 30 seconds and without a {@code Replica_UUID}. In the search for replicas that share a {@code server_id},
+ * only threads with the account and the command of a known replica count.
+ *
+ * <p><b>Forgetting.</b> The time of {@code ForgetAfterSeconds} stands still while freno cannot query the primary, a
+ * relay or a running server. A MySQL server is kept while it refuses the login, fails its queries, or is the source
+ * of a channel. No PostgreSQL standby is forgotten while a former standby runs without streaming. Ignored servers
+ * stay known, and a renamed store keeps its servers if it keeps its seeds. {@code freno serve --database} also adopts
+ * the servers that were saved for other addresses of the cluster. It starts in any state of the cluster, unless the
+ * login is refused, or a folder with saved servers is not writable.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>Why does no single value identify a server?</b> Some container images draw a new {@code server_id} at each

@@ -6,6 +6,10 @@
  * <p>For example, {@code /check/archive/mysql/main1} finds the store in {@link dev.freno.server.stores.check.StoreRegistry},
  * and compares the highest lag of its replicas with the threshold.
  *
+ * <p>A lag of 0.8 s that grows by 0.5 s per second has, at a threshold of 2 s, the load 0.8 / 2 + 0.5 = 0.9. A load
+ * is at most 1,000. In the answer to a check, the load of a replication slot or of the WAL archiver is capped at 0.5
+ * until that metric refuses writes.
+ *
  * <p><b>Why does each metric have its own grace period for new hosts?</b> With one period for all metrics, a metric
  * that never falls below its threshold would keep the host's other metrics from counting. A host that was away for less
  * than a minute gets no new grace period: otherwise a host list that flaps would hide a replica that is behind.

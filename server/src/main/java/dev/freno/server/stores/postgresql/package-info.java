@@ -4,6 +4,21 @@
  *
  * <p>For example, the primary's {@code pg_current_wal_flush_lsn()} is {@code 0/5000} at 12:00:00.0. A standby whose
  * {@code pg_last_wal_replay_lsn()} has reached {@code 0/5000} at 12:00:00.3 lags by at most 0.3 s.
+ *
+ * <p>Slots are read at most twice a second, the archiver every 5 s, and snapshots every 10 s. A query that a standby
+ * cancels for a conflict with recovery is repeated at once, and shows in the standby's log. Each node calls
+ * {@code pg_log_standby_snapshot()} at most once for 16 MB of WAL, and after the end of a transaction that has held a
+ * slot back.
+ *
+ * <p>Standbys in {@code pg_stat_replication} that share both name and address are called
+ * {@code standby.NAME.pid.PID}, so a skip of one ends when it reconnects. If one of two is missing, no matter which,
+ * it is reported as {@code standby.NAME.no2}. After a loss of power, a standby has a dead row until
+ * {@code wal_sender_timeout}, which is ignored if a new row has the same name and address.
+ *
+ * <p>A promoted standby is recognised by the {@code application_name} in its {@code primary_conninfo}, its
+ * {@code cluster_name} or its address. Otherwise it is the one that remains when all others have reconnected, unless
+ * {@code primary_conninfo} was cleared and the server restarted. A primary that is restored to before a failover is
+ * recognised by its {@code cluster_name} or address, once the other server streams from it.
  */
 @NullMarked
 package dev.freno.server.stores.postgresql;

@@ -6,6 +6,18 @@
  * <p>For example, with a threshold of 1 s, the loop of a MySQL primary reads {@code @@gtid_executed} ten times a
  * second, and the loop of each replica reads {@code SHOW REPLICA STATUS} once a second and its GTID set in between.
  *
+ * <p>The primary's position is read at intervals of a tenth of the threshold, but 2 to 100 times a second: about 5
+ * times without replicas, and twice if freno logs in to none. A replica is probed at the fast rate while its lag is
+ * above a fifth of the threshold, with {@code Foresight}, and for ten seconds after a check has requested the load,
+ * by {@code GET} or {@code ?load}. With hundreds of hosts, the intervals are longer. A MySQL replica without GTID
+ * auto-positioning, or with a permanent gap in its GTID set, needs {@code SHOW REPLICA STATUS} in every probe.
+ * {@code SHOW REPLICAS} warns of unlisted replicas every 10 s.
+ *
+ * <p>A query that the server cannot time out, such as a {@code SHOW} on MySQL, is killed from a new connection, and
+ * no other query is sent until it has ended. A rejected query is repeated after pauses of up to a minute, while other
+ * queries continue. Further connections are opened for discovery, repeated logins, the accounts that write, a second
+ * address of the primary, and a changed configuration that is not yet in force.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>Why does freno keep waiting on a connection that does not answer, instead of opening a new one?</b> A frozen

@@ -41,11 +41,11 @@ class AlertmanagerIT {
 
     /** Starts Alertmanager with the configuration from the documentation, but with shorter intervals. */
     private ChildProcess alertmanager(int freno) throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "alerts.md"));
+        String page = Files.readString(Path.of("..", "docs", "metrics.md"));
         Path token = Files.writeString(directory.resolve("token"), TOKEN);
         Path config = Files.writeString(
                 directory.resolve("alertmanager.yml"),
-                page.replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1")
+                page.replaceFirst("(?s).*?```yaml\n(route:.*?)```.*", "$1")
                         .replace("freno.example.com:9777", "127.0.0.1:" + freno)
                         .replace("/etc/prometheus/freno.token", token.toString())
                         .replace("for=15m", "for=6s")

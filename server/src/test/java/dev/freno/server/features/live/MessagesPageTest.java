@@ -3,7 +3,6 @@ package dev.freno.server.features.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
-import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import dev.freno.server.http.check.VerdictFormatter;
@@ -55,14 +54,6 @@ class MessagesPageTest {
                         .collect(Collectors.joining());
     }
 
-    private static String causes() {
-        return row("what is wrong", "what to do")
-                + "|---|---|\n"
-                + Arrays.stream(KnownProblem.values())
-                        .map(cause -> row(cause.description(), cause.remedy()))
-                        .collect(Collectors.joining());
-    }
-
     private static String with(String page, String table, String text) {
         String begin = "<!-- begin: " + table + ", rendered from the code -->\n";
         int from = page.indexOf(begin) + begin.length();
@@ -74,7 +65,7 @@ class MessagesPageTest {
     @Test
     void messagesPageListsEveryRefusalReasonAndProbeFailure() throws IOException {
         String page = Files.readString(PAGE);
-        String expected = with(with(with(page, "reasons", reasons()), "failures", failures()), "causes", causes());
+        String expected = with(with(page, "reasons", reasons()), "failures", failures());
         Path written = Path.of("target", "golden", "messages.md");
         Files.createDirectories(written.getParent());
         Files.writeString(written, expected);

@@ -43,7 +43,7 @@ class WebhookSettingsTest {
 
     @Test
     void webhookExampleInTheDocsLoadsAsDescribed() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "alerts.md"));
+        String page = Files.readString(Path.of("..", "docs", "metrics.md"));
         String example = page.replaceFirst("(?s).*?```json\\n(.*?)```.*", "$1").replaceAll("\\$\\{\\w+}", "secret");
 
         assertThat(webhooks(example))

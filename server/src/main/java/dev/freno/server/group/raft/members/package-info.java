@@ -7,6 +7,10 @@
  * that it acknowledged. So C asks the leader to remove it, starts raft as a non-member, and asks to be added again. C
  * becomes a voter after it has caught up with the log.
  *
+ * <p>A node that has raft data stays in the group that this data describes, whatever {@code RaftNodes} names, unless
+ * the node has run alone. A node that is no member yet waits for {@code freno group add}. If a majority of
+ * {@code RaftNodes} have no data, and no node with data answers for a while, the empty nodes begin a new group.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>How do nodes know the HTTP address of others?</b> They ask each other over the raft port. An address in the

@@ -90,7 +90,8 @@ class ServiceTutorialIT {
                 lastOutput = terminals.getLast()::logTail;
             } else if (text.startsWith("curl") || text.startsWith("freno explain")) {
                 // A question is repeated until it has the page's answer, since this test types faster than a reader.
-                lastOutput = () -> run(text);
+                // The exit status of freno explain is not 0 while the app must wait.
+                lastOutput = () -> run(text + " || true");
             } else {
                 run(text);
             }

@@ -1,11 +1,8 @@
 package dev.freno.server.responses;
 
-import dev.freno.core.rules.Pause;
-import dev.freno.core.rules.RuleOrigin;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,18 +25,6 @@ public record PauseEntry(
         implements JsonWritable {
     /** The key of the list of pauses in both responses. */
     public static final String LIST = "Pauses";
-
-    public static PauseEntry of(Pause pause) {
-        RuleOrigin origin = pause.origin();
-        return new PauseEntry(
-                pause.store(),
-                pause.exceptApps(),
-                RulesResponse.formatExpiry(pause.expiry()),
-                Instant.ofEpochMilli(origin.atMillis()).toString(),
-                origin.who(),
-                origin.from(),
-                origin.reason());
-    }
 
     static PauseEntry fromJson(JsonFields json) {
         return new PauseEntry(

@@ -1,10 +1,8 @@
 package dev.freno.server.responses;
 
-import dev.freno.core.rules.Expiry;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.JsonWriter;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,12 +62,6 @@ public record RulesResponse(
                     .putIfNotNull("From", from)
                     .putIfNotNull("Reason", reason);
         }
-    }
-
-    public static String formatExpiry(Expiry expiry) {
-        return expiry.isPermanent()
-                ? NEVER_EXPIRES
-                : Instant.ofEpochMilli(expiry.epochMillis()).toString();
     }
 
     public static RulesResponse fromJson(JsonFields json) {

@@ -14,6 +14,7 @@ import dev.freno.server.events.EventBus;
 import dev.freno.server.events.EventEntry;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.http.nodes.PeerQueryClient;
+import dev.freno.server.http.routes.RuleListRoutes;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
@@ -244,7 +245,8 @@ final class WebPageSnapshotBuilder {
                         .toList());
         addRules(LiveStatusUpdate.SKIPPED_HOSTS, rules.skippedHosts());
         addRules(LiveStatusUpdate.EXEMPTIONS, rules.exemptions());
-        List<PauseEntry> pauses = rules.pauses().stream().map(PauseEntry::of).toList();
+        List<PauseEntry> pauses =
+                rules.pauses().stream().map(RuleListRoutes::toPauseEntry).toList();
         snapshot.putJsonFragment(
                 PauseEntry.LIST, pauses, () -> JsonWriter.startObject().putRecords(PauseEntry.LIST, pauses));
     }

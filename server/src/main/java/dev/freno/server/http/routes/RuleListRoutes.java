@@ -1,6 +1,8 @@
 package dev.freno.server.http.routes;
 
 import dev.freno.core.rules.AppRule;
+import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
@@ -19,7 +21,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The routes that list the active throttles, exemptions, pauses and skipped hosts. */
-final class RuleListRoutes {
+public final class RuleListRoutes {
     private final NodeComponents node;
 
     RuleListRoutes(NodeComponents node) {
@@ -34,7 +36,7 @@ final class RuleListRoutes {
             json.putRecord(
                     rule.displayName(),
                     new AppRuleSummary(
-                            RulesResponse.formatExpiry(rule.expiry()),
+                            formatExpiry(rule.expiry()),
                             throttleRatioOf(rule),
                             rule.origin().reason()));
         }
@@ -43,7 +45,7 @@ final class RuleListRoutes {
 
     HttpAnswer listSkippedHosts() {
         JsonWriter json = JsonWriter.startObject();
-        activeRules().skippedHosts().forEach(host -> json.put(host.host(), RulesResponse.formatExpiry(host.expiry())));
+        activeRules().skippedHosts().forEach(host -> json.put(host.host(), formatExpiry(host.expiry())));
         return HttpAnswer.json(json);
     }
 
@@ -54,7 +56,7 @@ final class RuleListRoutes {
                 rules.throttles().stream().map(RuleListRoutes::toRuleEntry).toList(),
                 rules.skippedHosts().stream().map(RuleListRoutes::toRuleEntry).toList(),
                 rules.exemptions().stream().map(RuleListRoutes::toRuleEntry).toList(),
-                rules.pauses().stream().map(PauseEntry::of).toList()));
+                rules.pauses().stream().map(RuleListRoutes::toPauseEntry).toList()));
     }
 
     private static RuleEntry toRuleEntry(Rule rule) {
@@ -67,7 +69,19 @@ final class RuleListRoutes {
                         ? throttle.alert().group()
                         : null,
                 throttleRatioOf(rule),
-                RulesResponse.formatExpiry(rule.expiry()),
+                formatExpiry(rule.expiry()),
+                Instant.ofEpochMilli(origin.atMillis()).toString(),
+                origin.who(),
+                origin.from(),
+                origin.reason());
+    }
+
+    public static PauseEntry toPauseEntry(Pause pause) {
+        RuleOrigin origin = pause.origin();
+        return new PauseEntry(
+                pause.store(),
+                pause.exceptApps(),
+                formatExpiry(pause.expiry()),
                 Instant.ofEpochMilli(origin.atMillis()).toString(),
                 origin.who(),
                 origin.from(),
@@ -80,5 +94,11 @@ final class RuleListRoutes {
 
     private Rules activeRules() {
         return node.group().rules().withoutExpiredRules(node.moments().now().epochMillis());
+    }
+
+    private static String formatExpiry(Expiry expiry) {
+        return expiry.isPermanent()
+                ? RulesResponse.NEVER_EXPIRES
+                : Instant.ofEpochMilli(expiry.epochMillis()).toString();
     }
 }

@@ -155,7 +155,8 @@ public final class FakeFreno implements AutoCloseable {
     }
 
     private static Answer defaultResponse(String path, boolean isCommand) {
-        if (isCommand) {
+        // This fake stands for a node that is too old for pauses.
+        if (isCommand && !path.equals("/pause")) {
             return new Answer(200, JSON, "{\"StatusCode\":200,\"Message\":\"OK\"}\n");
         }
         return path.startsWith("/check/") ? new Answer(404, JSON, """

@@ -145,6 +145,10 @@ public final class NodeClient {
             try (InputStream body = openResponseBody(connection)) {
                 String text = new String(body.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
                 JsonFields fields = JsonFields.parseOrNull(text);
+                if (fields == null && status == HttpURLConnection.HTTP_NOT_FOUND && !method.equals("GET")) {
+                    throw new IOException(
+                            "what listens there does not have this command; if it is an older freno, upgrade it");
+                }
                 if (fields == null
                         || (target.startsWith("/check/")
                                 && StatusResponse.fromJson(fields).statusCode() == null)) {

@@ -952,6 +952,8 @@ components:
           description: >-
             Only for POST and DELETE: sentences that describe what was done and, if a throttle was ended, what still
             holds the app
+        Replaced: {type: string, description: A sentence that describes the rule which the command has replaced}
+        Restore: {type: string, description: 'The command line that sets the replaced rule again, for its remaining time'}
         Warning:
           type: string
           description: >-

@@ -137,6 +137,25 @@ class NodeCommandsIT {
         assertThat(checkMain2("urgent")).isEqualTo(1);
     }
 
+    @Test
+    void pauseHoldsAppsAndASecondPausePrintsTheCommandThatRestoresTheFirst() {
+        try {
+            assertThat(node.runAsOperator("pause", "-s", "mysql/main2", "--for", "0", "--except", "a", "--except", "b")
+                            .out())
+                    .startsWith("All apps except a, b are paused on main2, without an end.");
+            assertThat(node.runAsOperator("check", "-a", "job", "-s", "main2").out())
+                    .contains("an operator has paused the apps");
+            assertThat(node.runAsOperator("throttled").out()).startsWith("All apps except a, b are paused on main2");
+
+            assertThat(node.runAsOperator("pause", "-s", "main2").out())
+                    .contains("This replaces an earlier rule", "freno pause --server " + node.url())
+                    .endsWith(" --store main2 --except a --except b --for 0\n");
+            assertThat(node.runAsOperator("events").out()).contains("All apps are paused on main2");
+        } finally {
+            assertThat(node.runAsOperator("unpause", "-s", "main2").out()).isEqualTo("The pause on main2 is over.\n");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -1,6 +1,7 @@
 package dev.freno.cli.job;
 
 import dev.freno.cli.command.FrenoCommand;
+import dev.freno.server.net.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -43,14 +44,6 @@ final class SuggestedCommand {
         }
         words.addAll(work);
         return FrenoCommand.programName() + " change "
-                + words.stream().map(SuggestedCommand::quoteForShell).collect(Collectors.joining(" "));
-    }
-
-    private static String quoteForShell(String word) {
-        if (word.matches("[\\w@%+=:,./-]+")) {
-            return word;
-        }
-        boolean isInertInDoubleQuotes = word.chars().noneMatch(letter -> "\"$`\\!".indexOf(letter) >= 0);
-        return isInertInDoubleQuotes ? '"' + word + '"' : "'" + word.replace("'", "'\\''") + "'";
+                + words.stream().map(ShellWords::quote).collect(Collectors.joining(" "));
     }
 }

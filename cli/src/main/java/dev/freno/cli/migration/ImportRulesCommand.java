@@ -9,9 +9,11 @@ import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;
 import picocli.CommandLine.Command;
@@ -44,11 +46,14 @@ public final class ImportRulesCommand extends NodeCommand {
                 new RuleImportPlan(isOriginal, replaces, Instant.now().toEpochMilli());
         List<ImportDecision> steps = plan.decideImports(
                 ThrottleOrSkipRule.fetchAll(other, isOriginal), ThrottleOrSkipRule.fetchAll(node, false));
+        List<StatusResponse> results = new ArrayList<>();
         for (ListIterator<ImportDecision> each = steps.listIterator(); each.hasNext() && !isDryRun; ) {
             ImportDecision step = each.next();
             if (step.outcome() == ImportOutcome.TAKEN) {
                 NodeClient.NodeResponse answer = node.sendRequest("POST", buildRequest(step), Duration.ZERO);
-                if (!answer.isOk()) {
+                if (answer.isOk()) {
+                    results.add(StatusResponse.fromJson(answer.fields()));
+                } else {
                     each.set(new ImportDecision(step.rule(), ImportOutcome.REFUSED, answer.message()));
                 }
             }
@@ -57,6 +62,7 @@ public final class ImportRulesCommand extends NodeCommand {
             unfilteredStdout().println(toJson(steps));
         } else {
             printImportDecisions(steps);
+            results.forEach(this::printReplacedRule);
         }
         return steps.stream().noneMatch(step -> step.outcome() == ImportOutcome.REFUSED) ? EXIT_OK : EXIT_FAILED;
     }

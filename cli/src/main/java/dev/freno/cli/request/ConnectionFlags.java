@@ -3,6 +3,7 @@ package dev.freno.cli.request;
 import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
+import dev.freno.server.net.ShellWords;
 import java.io.Console;
 import java.io.IOException;
 import java.net.URI;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -204,5 +206,23 @@ public final class ConnectionFlags {
         } catch (GeneralSecurityException | PemException e) {
             throw new IllegalArgumentException("--ca-file: " + e.getMessage());
         }
+    }
+
+    /** Returns these flags for a suggested command, so that it reaches the same group. Secrets are left out. */
+    String formatForShell() {
+        String urls = server == null
+                ? null
+                : Arrays.stream(server.split(","))
+                        .map(ConnectionFlags::removeCredentialsFromUrl)
+                        .collect(Collectors.joining(","));
+        return formatFlag("--server", urls)
+                + formatFlag("--config", config)
+                + formatFlag("--token-file", tokenFile)
+                + formatFlag("--user", user)
+                + formatFlag("--ca-file", authorities);
+    }
+
+    private static String formatFlag(String name, @Nullable Object value) {
+        return value == null ? "" : " " + name + " " + ShellWords.quote(value.toString());
     }
 }

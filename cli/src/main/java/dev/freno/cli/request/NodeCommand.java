@@ -4,13 +4,17 @@ import dev.freno.cli.command.FrenoCommand;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.NodeClient.RefusedException;
+import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.ConsensusStatusResponse;
+import dev.freno.server.responses.StatusResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -75,6 +79,22 @@ public abstract class NodeCommand extends FrenoCommand {
                     flag + ": " + why + ". Its URL takes the login: http://NAME:PASSWORD@HOST:PORT",
                     e);
         }
+    }
+
+    /** If a command has replaced a rule, prints that rule, and the command that restores it in the same group. */
+    protected final void printReplacedRule(StatusResponse result) {
+        StatusResponse.Replacement replacement = result.replacement();
+        if (replacement == null) {
+            return;
+        }
+        // The flags of the connection come directly after the verb, because the command can end with "-- NAME".
+        String command = Pattern.compile("^freno( \\S+)")
+                .matcher(replacement.restoreCommand())
+                .replaceFirst(
+                        verb -> Matcher.quoteReplacement(programName() + verb.group(1) + server.formatForShell()));
+        out().println(DisplayFormat.localizeTimestamps(replacement.text()));
+        out().println("That rule does not come back by itself. To restore it, run:");
+        out().println("  " + command);
     }
 
     /** Returns the node's error message, with a hint on how to log in if the node requires a login. */

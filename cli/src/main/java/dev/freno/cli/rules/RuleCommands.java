@@ -54,6 +54,7 @@ public final class RuleCommands {
         protected final void printAnswer(JsonFields answer, PrintWriter out) {
             StatusResponse result = StatusResponse.fromJson(answer);
             out.println(DisplayFormat.localizeTimestamps(DisplayFormat.nullToEmpty(result.done())));
+            printReplacedRule(result);
             if (result.warning() != null) {
                 out.flush();
                 printToStderr("warning: " + result.warning());

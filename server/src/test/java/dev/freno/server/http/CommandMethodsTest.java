@@ -34,7 +34,7 @@ class CommandMethodsTest {
     }
 
     private void done(Response response) {
-        assertThat(response.body())
+        assertThat(response.body().replaceFirst(",\"Restore\":.*}", "}"))
                 .startsWith("{\"StatusCode\":200,\"Message\":\"OK\",\"Done\":\"")
                 .endsWith(".\"}\n");
     }

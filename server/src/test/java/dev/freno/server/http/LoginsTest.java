@@ -220,7 +220,12 @@ class LoginsTest {
         assertThat(status("/check/Archiver:users/mysql/ok", BEARER)).isEqualTo(200);
         assertThat(status("/throttle-app/archiver", BEARER)).isEqualTo(200);
         for (String target : new String[] {
-            "/check/archiver2/mysql/ok", "/check//mysql/ok", "/throttle-app/all", "/unthrottle-app/x", "/skip-host/h"
+            "/check/archiver2/mysql/ok",
+            "/check//mysql/ok",
+            "/throttle-app/all",
+            "/unthrottle-app/x",
+            "/skip-host/h",
+            "/pause"
         }) {
             assertThat(status(target, BEARER)).as(target).isEqualTo(403);
         }

@@ -41,7 +41,7 @@ class ResponsesTest {
     @Test
     void statusResponseRoundTrips() {
         assertRoundTrip(StatusResponse::fromJson, """
-            {"StatusCode":200,"Message":"OK","Done":"a is throttled.","Warning":"no such store"}""");
+            {"StatusCode":200,"Message":"OK","Done":"a is throttled.","Warning":"no such store","Replaced":"r","Restore":"c"}""");
         assertRoundTrip(StatusResponse::fromJson, """
             {"StatusCode":503,"Message":"No leader"}""");
     }

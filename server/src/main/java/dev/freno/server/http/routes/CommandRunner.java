@@ -245,14 +245,19 @@ public final class CommandRunner {
     private HttpAnswer successResponse(RuleCommand command, HttpMethod method, Rules before) {
         Rules after =
                 node.group().rules().withoutExpiredRules(node.moments().now().epochMillis());
-        CommandEffectDescriber effect = new CommandEffectDescriber(
-                node, command, before.withoutExpiredRules(command.origin().atMillis()), after);
+        Rules activeBefore = before.withoutExpiredRules(command.origin().atMillis());
+        CommandEffectDescriber effect = new CommandEffectDescriber(node, command, activeBefore, after);
         String warning = effect.findLikelyMistake();
         boolean isRead = HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method);
+        ReplacedRule replaced = isRead ? null : ReplacedRule.find(command, activeBefore);
         return isRead && warning == null
                 ? HttpAnswer.OK
                 : HttpAnswer.json(new StatusResponse(
-                        HttpResponseStatus.OK.code(), "OK", isRead ? null : effect.describeEffect(), warning));
+                        HttpResponseStatus.OK.code(),
+                        "OK",
+                        isRead ? null : effect.describeEffect(),
+                        warning,
+                        replaced == null ? null : replaced.toResponse()));
     }
 
     /** Fills in the ratio and expiry of a throttle command from the resulting rule, if the command omitted them. */

@@ -61,8 +61,7 @@ public record HttpAnswer(
         return new HttpAnswer(
                 status,
                 JSON,
-                JsonWriter.startObject(new StatusResponse(status, message, null, null))
-                        .finish());
+                JsonWriter.startObject(new StatusResponse(status, message)).finish());
     }
 
     public static HttpAnswer json(JsonWritable body) {

@@ -33,7 +33,7 @@ public final class RequestRejectedException extends Exception {
         int status = HttpResponseStatus.NOT_FOUND.code();
         String message =
                 "No store " + quoteAndTruncate(name) + (suggested == null ? otherwise : ". Write " + suggested);
-        JsonWriter body = JsonWriter.startObject(new StatusResponse(status, message, null, null))
+        JsonWriter body = JsonWriter.startObject(new StatusResponse(status, message))
                 .putIfNotNull(SuggestedStore.FIELD, suggested);
         return new RequestRejectedException(new HttpAnswer(status, HttpAnswer.JSON, body.finish()), message);
     }

@@ -385,6 +385,36 @@ class PageIT {
     }
 
     @Test
+    void pageSetsReplacesAndEndsAPause() throws IOException {
+        try (LocalNode node = configured().start()) {
+            node.awaitCheckStatus("billing", 200);
+            open(node, "");
+            pause("", "<b>failover</b>");
+            node.awaitStatus("/check/urgent/mysql/billing", 417);
+
+            pause("urgent", "wrong invoices");
+            browser.awaitText("#result code", "freno pause --for");
+            node.awaitStatus("/check/urgent/mysql/billing", 200);
+            inspect("paused", "#banner", "All apps except urgent are paused");
+
+            browser.click("#banner button", "End the pause");
+            browser.click("dialog button", "End the pause");
+            node.awaitCheckStatus("billing", 200);
+        }
+    }
+
+    private void pause(String except, String why) {
+        browser.click("button", "Pause all apps");
+        browser.awaitText("dialog output", "No app may write to any store until");
+        browser.evalJavaScript("document.querySelector('dialog [name=except]').value = '" + except + "'");
+        browser.evalJavaScript("document.querySelector('dialog [name=reason]').focus()");
+        browser.typeText(why);
+        browser.saveScreenshot("pause-dialog");
+        browser.pressKey("Enter");
+        browser.awaitText("#banner", why);
+    }
+
+    @Test
     void pageOnAFollowerKeepsWorkingWhenTheLeaderStops() throws IOException {
         try (InProcessRaftGroup group = InProcessRaftGroup.start(3, this::configured)) {
             LocalNode leader = group.awaitLeader();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.rules.Expiry;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.server.group.CommandResult;
@@ -74,10 +75,14 @@ final class RaftGroupOfOneIT {
      * stopped older members.
      */
     @Test
-    void exemptionsOfASingleNodeAreNotCarriedIntoANewGroup() throws Exception {
+    void pausesButNotExemptionsOfASingleNodeAreCarriedIntoANewGroup() throws Exception {
+        Pause pause = new Pause(null, List.of(), Expiry.NEVER, RuleOrigin.UNKNOWN);
         nodes.runAsSingleNode(first, "a", "c");
         nodes.runAsSingleNode(second);
         try (RaftGroup alone = new SingleNodeRaftFixture(nodes.dataDirectory(first)).openAndAwaitLeadership()) {
+            alone.submitCommand(new RuleCommand.PauseApps(pause))
+                    .toCompletableFuture()
+                    .get(60, TimeUnit.SECONDS);
             Expiry later = new Expiry(Long.MAX_VALUE / 2);
             assertThat(alone.submitCommand(new RuleCommand.ExemptApp("b", null, later, RuleOrigin.ofTimestampOnly(0)))
                             .toCompletableFuture()
@@ -89,6 +94,7 @@ final class RaftGroupOfOneIT {
 
         awaitOneGroup();
         assertThat(nodes.node(nodes.awaitLeader()).rules().exemptions()).isEmpty();
+        assertThat(nodes.node(nodes.awaitLeader()).rules().pauses()).containsExactly(pause);
     }
 
     private void startOthers() throws Exception {

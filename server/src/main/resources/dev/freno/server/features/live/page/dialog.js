@@ -4,17 +4,18 @@ import * as words from './words.js'
 
 const result = document.getElementById('result')
 
-/** Says what the server has done, and offers the way back for a while. */
-function done(text, undo) {
+/** Says what the server has done, and offers the way back for a while. The command that restores a rule stays until it is closed. */
+function done({ text, restore }, undo) {
   const close = () => result.replaceChildren()
   const back = async () => {
     close()
-    try { done(await undo()) } catch (error) { done(`Not undone. ${words.sentence(error.message)}`) }
+    try { done(await undo()) } catch (error) { done({ text: `Not undone. ${words.sentence(error.message)}`, restore }) }
   }
-  result.replaceChildren(h('p', null, words.local(text)), undo ? h('button', { onclick: back }, 'Undo') : '',
+  result.replaceChildren(h('p', null, words.local(text), restore && [' To restore that rule: ', h('code', null, restore)]),
+    undo ? h('button', { onclick: back }, 'Undo') : '',
     h('button', { onclick: close, 'aria-label': 'Close' }, '×'))
   clearTimeout(result.timer)
-  result.timer = setTimeout(close, 15_000)
+  if (!restore) result.timer = setTimeout(close, 15_000)
 }
 
 /**
@@ -28,9 +29,9 @@ function ask({ title, verb, fields = [], effect, act, undo }) {
     event.preventDefault()
     button.disabled = true
     try {
-      const wanted = values(), text = await act(wanted)
+      const wanted = values(), outcome = await act(wanted)
       dialog.close()
-      done(text, () => undo(wanted))
+      done(outcome, () => undo(wanted))
     } catch (error) {
       wrong.textContent = words.sentence(error.message)
     }

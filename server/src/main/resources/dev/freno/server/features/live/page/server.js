@@ -44,11 +44,11 @@ export const event = ({ at, ...rest }) => ({ ...rest, at: Date.parse(at) })
 
 async function send(method, address, body) {
   const headers = { 'Content-Type': 'application/json' }
-  const { done, message, warning } = lower(await (await ask(address, { method, headers, body: JSON.stringify(body) })).json())
-  return [done ?? message, warning].filter(Boolean).join(' ')
+  const { done, message, warning, replaced, restore } = lower(await (await ask(address, { method, headers, body: JSON.stringify(body) })).json())
+  return { text: [done ?? message, warning, replaced].filter(Boolean).join(' '), restore }
 }
 
-/** Each change returns the sentence that tells what was done. What is in force comes back as state; the page never guesses it. */
+/** Each change returns what was done, and the command that restores a replaced rule. What is in force comes back as state; the page never guesses it. */
 export const change = {
   throttle: ({ app, store, ratio, minutes, reason }) =>
     send('POST', `throttle-app/${encodeURIComponent(app)}`, { store: store || null, ratio, ttlMinutes: minutes, reason }),

@@ -128,7 +128,7 @@ public final class WaitMeter {
     }
 
     private void addToTotal(Wait wait) {
-        Series series = new Series(wait.app, wait.store, wait.cause.kind());
+        Series series = new Series(AppName.withoutJobId(wait.app), wait.store, wait.cause.kind());
         totalMillis.putLast(series, totalMillis.getOrDefault(series, 0L) + wait.millis);
         if (totalMillis.size() > MAX_SERIES) {
             totalMillis.pollFirstEntry();

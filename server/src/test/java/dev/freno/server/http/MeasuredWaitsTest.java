@@ -137,6 +137,22 @@ class MeasuredWaitsTest {
                 .isEmpty();
     }
 
+    @Tag("all-features")
+    @Test
+    void jobIdsAreListedButAreNoLabelsOfMetrics() throws IOException {
+        node.get("/check/change:7f3a12/mysql/main1?worker=w1");
+        node.get("/check/change:00beef/mysql/main1?worker=w2");
+        node.get("/throttle-app/change");
+        node.get("/check/change:7f3a12/mysql/main1?worker=w1&done");
+        node.get("/check/change:7f3a12/mysql/main1");
+        sampleFor(1);
+
+        assertThat(node.get("/now").body()).contains("change:7f3a12", "change:00beef");
+        assertThat(node.get("/metrics").body())
+                .contains("freno_app_wait_seconds_total{app=\"change\"", "freno_turn_workers{app=\"change\"")
+                .doesNotContain("7f3a12");
+    }
+
     @Test
     void seriesOfWaitsAreLimitedAlthoughAppsComeAndGo() {
         CheckCounters checks = node.counters.checkCounters();

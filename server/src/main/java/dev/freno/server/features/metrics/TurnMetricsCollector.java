@@ -1,10 +1,14 @@
 package dev.freno.server.features.metrics;
 
+import dev.freno.core.rules.AppName;
 import dev.freno.server.counters.MetricWriter;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.stores.check.LiveStore;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Collects the Prometheus metrics of the workers that take turns. Stateless. */
 final class TurnMetricsCollector {
@@ -13,12 +17,26 @@ final class TurnMetricsCollector {
 
     private TurnMetricsCollector() {}
 
+    /** Each job id in a label would add time series. */
+    private static Collection<AppWorkers> sumUpChangeJobs(List<AppWorkers> apps) {
+        Map<String, AppWorkers> byLabel = new LinkedHashMap<>();
+        for (AppWorkers app : apps) {
+            String label = AppName.withoutJobId(app.app());
+            AppWorkers sum = byLabel.getOrDefault(label, new AppWorkers(label, 0, 0, app.limit()));
+            String limit = app.waiting() > sum.waiting() ? app.limit() : sum.limit();
+            byLabel.put(
+                    label, new AppWorkers(label, sum.running() + app.running(), sum.waiting() + app.waiting(), limit));
+        }
+        return byLabel.values();
+    }
+
     static void addMetricsOfAllStores(MetricWriter metrics, NodeComponents node) {
         int pairsLeft = MAX_PAIRS;
         for (LiveStore store : node.stores().allStores()) {
             String name = store.key().toString();
-            List<AppWorkers> apps =
-                    node.listWorkers(store).stream().limit(pairsLeft).toList();
+            List<AppWorkers> apps = sumUpChangeJobs(node.listWorkers(store)).stream()
+                    .limit(pairsLeft)
+                    .toList();
             pairsLeft -= apps.size();
             for (AppWorkers workers : apps) {
                 metrics.addSample("freno_turn_workers", workers.running(), workers.app(), name, "running");

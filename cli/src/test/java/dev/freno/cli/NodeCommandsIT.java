@@ -124,7 +124,7 @@ class NodeCommandsIT {
         // The node renders its status only once a second.
         Eventually.eventually(
                 Eventually.DEFAULT_TIMEOUT,
-                () -> assertThat(node.runAsOperator("stores").out())
+                () -> assertThat(node.runAsOperator("stores").out().replace('\n', ' '))
                         .contains(
                                 "urgent is exempt on main2, it may write although the store is behind, until ",
                                 "invoices"));

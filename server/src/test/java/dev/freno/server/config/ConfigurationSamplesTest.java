@@ -36,7 +36,8 @@ class ConfigurationSamplesTest {
     /** Markers of JSON blocks that are freno's output and not configuration samples. */
     private static final List<String> ANSWERS = List.of("{\"text\":", "{\"Reason\":", "{\"at\":", "{\"Finished\":");
 
-    private static final List<String> HOSTS = List.of("StaticHostsSettings", "PatroniSettings", "DnsSettings");
+    private static final List<String> HOSTS =
+            List.of("StaticHostsSettings", "PatroniSettings", "DnsSettings", "ReplicationSettings");
 
     @TempDir
     private static Path directory;

@@ -308,20 +308,32 @@ final class TurnRule {
         private static final double MIN_REST = 0.5;
         private static final double MAX_REST = 8;
 
+        /** The step from one turn to two doubles the jobs' load, so that step is tried less often than the others. */
+        private static final double MAX_REST_AT_FLOOR = 20;
+
         /**
          * Halves the limit while the application suffers, and otherwise raises a limit that holds workers back. Each
-         * overload doubles the rest before the next attempt, because each attempt slows the application.
+         * overload lengthens the rest before the next attempt, because each attempt slows the application.
          */
         PrimaryLimit adjust(boolean isOverloaded, boolean holdsWorkers, int running, double now) {
             if (isOverloaded) {
                 int fewer = Math.max(1, Math.min(turns, running) / 2);
-                return new PrimaryLimit(fewer, now, Math.clamp(turns > 1 ? 2 * rest : rest, MIN_REST, MAX_REST));
+                return new PrimaryLimit(fewer, now, restAfterOverload(fewer));
             }
             if (now < overloadAt + rest) {
                 return this;
             }
             int more = rest < MIN_REST ? 2 * turns : turns + Math.ceilDiv(turns, 4);
             return new PrimaryLimit(holdsWorkers ? more : turns, overloadAt, 0.8 * rest);
+        }
+
+        private double restAfterOverload(int fewer) {
+            if (turns == 1) {
+                return Math.max(rest, MIN_REST);
+            }
+            return fewer == 1
+                    ? Math.min(5 * Math.max(rest, MIN_REST), MAX_REST_AT_FLOOR)
+                    : Math.clamp(2 * rest, MIN_REST, MAX_REST);
         }
     }
 }

@@ -202,7 +202,7 @@ class TurnSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 0.9, 1.3", "8, 4, 9"})
+    @CsvSource({"1, 0.9, 1.05", "8, 4, 9"})
     void primaryRunsAboutAsManyChunksAsItHasFreeCores(int freeCores, double minChunks, double maxChunks) {
         assertThat(assertLagAndSpeed(1, 0, store -> {
                     store.addApp(32, 0.02);

@@ -127,6 +127,7 @@ type answer struct {
 	StatusCode                              int
 	Reason, Message, Host, Rule, RuleReason string
 	SuggestedStore                          string
+	Paused                                  bool
 	Value, Threshold, AgeMillis, Load       float64
 	Dependencies                            []answer
 	TurnReuseMillis                         *int
@@ -470,6 +471,8 @@ func (a *answer) why() string {
 		return "there is no such store; write " + a.SuggestedStore
 	case a.Reason == "NO_SUCH_STORE":
 		return "there is no such store"
+	case a.Paused:
+		hint = a.RuleReason
 	case a.Rule != "":
 		message, hint = "held by the rule for "+a.Rule, a.RuleReason
 	case a.status == http.StatusUnauthorized:

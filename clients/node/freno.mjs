@@ -325,7 +325,7 @@ export class Permission {
 
 /**
  * @typedef {{ StatusCode?: number, Reason?: string, Message?: string, Host?: string, Rule?: string, RuleReason?: string,
- *   SuggestedStore?: string, TurnReuseMillis?: number }} Reasons
+ *   Paused?: boolean, SuggestedStore?: string, TurnReuseMillis?: number }} Reasons
  * @typedef {{ Value?: number, Threshold?: number, AgeMillis?: number, Load?: number, Dependencies?: Body[] }} Measured
  * @typedef {Reasons & Measured} Body
  * @typedef {{ status: number, retryAfter: string, body: Body, millisValid: number }} Answer
@@ -469,7 +469,7 @@ function why({ status, body }) {
   if (body.Reason === "NO_SUCH_STORE") {
     return `there is no such store${body.SuggestedStore ? `; write ${body.SuggestedStore}` : ""}`;
   }
-  const message = body.Rule ? `held by the rule for ${body.Rule}` : body.Message;
+  const message = body.Rule && !body.Paused ? `held by the rule for ${body.Rule}` : body.Message;
   const hint = body.RuleReason ?? (status === 401 ? "FRENO_TOKEN" : body.Host);
   return hint ? `${message} (${hint})` : message;
 }

@@ -337,6 +337,7 @@ def _why(refusal: _Answer) -> str:
     if body.get("Reason") == "NO_SUCH_STORE":
         return "there is no such store" + (f"; write {body['SuggestedStore']}" if "SuggestedStore" in body else "")
     if "Rule" in body:
-        return f"held by the rule for {body['Rule']}" + (f" ({body['RuleReason']})" if "RuleReason" in body else "")
+        message = str(body.get("Message")) if body.get("Paused") else f"held by the rule for {body['Rule']}"
+        return message + (f" ({body['RuleReason']})" if "RuleReason" in body else "")
     hint = "FRENO_TOKEN" if refusal.status == 401 else body.get("Host")
     return f"{body.get('Message')}" + (f" ({hint})" if hint else "")

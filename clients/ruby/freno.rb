@@ -318,7 +318,7 @@ module Freno
       return "there is no such store; write #{body['SuggestedStore']}" if body["SuggestedStore"]
       return "there is no such store" if body["Reason"] == "NO_SUCH_STORE"
 
-      message = body["Rule"] ? "held by the rule for #{body['Rule']}" : body["Message"]
+      message = body["Rule"] && !body["Paused"] ? "held by the rule for #{body['Rule']}" : body["Message"]
       hint = body["RuleReason"] || (status == 401 ? "FRENO_TOKEN" : body["Host"])
       hint ? "#{message} (#{hint})" : message
     end

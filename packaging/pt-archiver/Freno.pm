@@ -311,6 +311,7 @@ sub _sentence {
     my ( $why,  $hint )    = @$refusal{qw(Message Host)};
     $hint = 'FRENO_TOKEN' if $refusal->{status} == 401;
     ( $why, $hint ) = ( "held by the rule for $refusal->{Rule}", $refusal->{RuleReason} ) if $refusal->{Rule};
+    $why = $refusal->{Message}      if $refusal->{Paused};
     $why = 'there is no such store' if ( $refusal->{Reason} || '' ) eq 'NO_SUCH_STORE';
     $why .= "; write $refusal->{SuggestedStore}" if $refusal->{SuggestedStore};
     $why .= " ($hint)"                           if $hint;

@@ -268,7 +268,7 @@ public final class Answer {
         String rule = jsonTextField("Rule", "");
         String why = jsonTextField("RuleReason", "");
         if (!rule.isEmpty()) {
-            return " by the rule for " + rule + (why.isEmpty() ? "" : ", " + why);
+            return (body.containsKey("Paused") ? "" : " by the rule for " + rule) + (why.isEmpty() ? "" : ", " + why);
         }
         String host = jsonTextField("Host", "");
         if (host.isEmpty()) {

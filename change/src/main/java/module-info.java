@@ -8,9 +8,11 @@ module dev.freno.change {
 
     exports dev.freno.change;
     exports dev.freno.change.checkpoint;
+    exports dev.freno.change.count;
     exports dev.freno.change.dryrun;
     exports dev.freno.change.guard;
     exports dev.freno.change.plan;
+    exports dev.freno.change.run;
     exports dev.freno.change.script;
     exports dev.freno.change.session;
     exports dev.freno.change.sql;

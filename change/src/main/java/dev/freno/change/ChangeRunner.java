@@ -1,8 +1,10 @@
 package dev.freno.change;
 
-import dev.freno.change.StepResult.RestartBehavior;
+import dev.freno.change.run.FinishedJob;
+import dev.freno.change.run.Retries;
+import dev.freno.change.run.StepResult;
+import dev.freno.change.run.StepResult.RestartBehavior;
 import dev.freno.change.session.TransactionRunner;
-import dev.freno.change.sql.SqlFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,13 +32,9 @@ public final class ChangeRunner implements AutoCloseable {
     }
 
     /** Reports the steps to the user, and does all the waiting. */
-    public interface Listener {
+    public interface Listener extends Retries.Pause {
         /** Receives the result of each step that has not failed. */
         void onStep(ChangeJob job, StepResult step) throws SQLException, InterruptedException;
-
-        /** Waits before a failed step is repeated. */
-        void pauseBeforeRetry(SqlFailure failure, Duration pause, boolean isWarningDue)
-                throws SQLException, InterruptedException;
 
         /** Waits for the permission to write, after a chunk that took the given time. */
         void awaitPermission(Duration lastChunkTime) throws SQLException, InterruptedException;
@@ -44,7 +42,7 @@ public final class ChangeRunner implements AutoCloseable {
 
     private final Jobs jobs;
     private final Listener listener;
-    private final RetryPolicy retries = new RetryPolicy();
+    private final Retries retries;
     private final List<FinishedJob> finishedJobs = new ArrayList<>();
 
     /** The running job, or else the last job, whose connection stays open until the next job starts. */
@@ -59,6 +57,7 @@ public final class ChangeRunner implements AutoCloseable {
     public ChangeRunner(Jobs jobs, Listener listener) {
         this.jobs = jobs;
         this.listener = listener;
+        this.retries = new Retries(listener);
     }
 
     /** Returns a runner for a single job. */
@@ -103,8 +102,7 @@ public final class ChangeRunner implements AutoCloseable {
         }
         StepResult step = current.runNextStep();
         if (step instanceof StepResult.Failed failed) {
-            Duration pause = retries.recordFailure(failed.failure());
-            listener.pauseBeforeRetry(failed.failure(), pause, retries.isWarningDue(failed.failure()));
+            retries.pauseAfter(failed.failure());
         } else {
             recordStep(current, step);
             listener.onStep(current, step);

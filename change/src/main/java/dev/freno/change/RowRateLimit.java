@@ -1,5 +1,6 @@
 package dev.freno.change;
 
+import dev.freno.change.run.StepResult;
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
 import java.time.Duration;
@@ -52,7 +53,7 @@ public final class RowRateLimit {
 
     /** Records a step that has just ended, and shrinks the job's next chunk to fit the rate. */
     public void recordStep(ChangeJob job, StepResult step, long nowNanos) {
-        recordStep(job::limitNextChunk, step, job.rowsOfWithQueries(), nowNanos);
+        recordStep(job::limitNextChunk, step, job.takeRowsOfWithQueries(), nowNanos);
     }
 
     /** @param limitNextChunk receives the largest size for the next chunk, and returns the size that the job has chosen */

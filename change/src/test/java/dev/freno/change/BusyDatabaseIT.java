@@ -10,6 +10,7 @@ import dev.freno.change.chunk.write.ChunkWriter;
 import dev.freno.change.chunk.write.StatementChunkWriter;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.planner.JobPlanner;
+import dev.freno.change.run.JobOptions;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.table.ChunkRows;
@@ -269,7 +270,7 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                 "CREATE DATABASE busy_other",
                 "CREATE TABLE busy_other.uses (n INT, FOREIGN KEY (n) REFERENCES busy.numbers (n))",
                 "INSERT INTO busy_other.uses VALUES (1), (1), (2)");
-        ChangeJob.Options options = new ChangeJob.Options(null, null, Duration.ofMillis(50), 0, true);
+        JobOptions options = new JobOptions(null, null, Duration.ofMillis(50), 0, true);
         try (ChangeJob job =
                 new ChangeJob(new ChangeTask.Delete("numbers", "n = 1", null), options, this::connect, notices::add)) {
             runToEnd(job);

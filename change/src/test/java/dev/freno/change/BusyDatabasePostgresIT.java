@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.freno.change.run.StepResult;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;

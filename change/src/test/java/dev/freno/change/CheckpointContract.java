@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.freno.change.chunk.find.MatchingKeys;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.planner.JobPlanner;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.script.Script;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.session.TransactionRunner;

@@ -5,6 +5,8 @@ import static dev.freno.change.ConcurrentWritesFixture.runToEnd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.freno.change.run.JobOptions;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.task.ChangeTask;
@@ -43,7 +45,7 @@ interface ChildRowsContract {
 
     private ChangeJob createChildrenFirstJob(String table, String where, JobConnectionFactory sessions) {
         ChangeTask task = new ChangeTask.Delete(table, where, null);
-        ChangeJob.Options options = new ChangeJob.Options(
+        JobOptions options = new JobOptions(
                 "job " + task.hashCode(),
                 System.nanoTime(),
                 Duration.ofMillis(50),

@@ -1,5 +1,7 @@
 package dev.freno.change;
 
+import dev.freno.change.run.JobOptions;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
@@ -106,8 +108,7 @@ abstract class ConcurrentWritesFixture {
     }
 
     ChangeJob createJob(String name, ChangeTask task, JobConnectionFactory sessions, boolean childrenFirst) {
-        ChangeJob.Options options =
-                new ChangeJob.Options(name, System.nanoTime(), Duration.ofMillis(50), CHUNK_ROWS, childrenFirst);
+        JobOptions options = new JobOptions(name, System.nanoTime(), Duration.ofMillis(50), CHUNK_ROWS, childrenFirst);
         ChangeJob job = new ChangeJob(task, options, sessions, notices::add);
         jobs.add(job);
         return job;
@@ -115,7 +116,7 @@ abstract class ConcurrentWritesFixture {
 
     /** Creates a job whose chunks adapt their size, beginning with 100 rows, and are never too slow. */
     ChangeJob createAdaptiveJob(ChangeTask task) {
-        ChangeJob.Options options = new ChangeJob.Options("adaptive", System.nanoTime(), Duration.ofMinutes(1));
+        JobOptions options = new JobOptions("adaptive", System.nanoTime(), Duration.ofMinutes(1));
         ChangeJob job = new ChangeJob(task, options, this::connect, notices::add);
         jobs.add(job);
         return job;

@@ -125,4 +125,23 @@ class EngineArchitectureTest {
                         .count())
                 .isLessThanOrEqualTo(MAX_TOKEN_COMPARISONS);
     }
+
+    @Test
+    void rootHoldsOnlyTheEntrances() {
+        assertThat(ENGINE.stream()
+                        .filter(type -> type.getPackageName().equals(ROOT) && type.isTopLevelClass())
+                        .map(JavaClass::getSimpleName))
+                .containsExactlyInAnyOrder("ChangeJob", "ChangeRunner", "RowRateLimit", "package-info");
+    }
+
+    /** A statement that bypasses its session would lack a script's settings, and would not give way to a migration. */
+    @Test
+    void everyStatementPassesThroughItsSession() {
+        assertThat(ENGINE.stream()
+                        .flatMap(type -> type.getAccessesFromSelf().stream())
+                        .filter(call ->
+                                call.getName().matches("createStatement|prepareStatement|prepareCall|newProxyInstance"))
+                        .map(call -> outermost(call.getOriginOwner()).getSimpleName()))
+                .containsOnly("BoundStatement", "ForwardingConnection");
+    }
 }

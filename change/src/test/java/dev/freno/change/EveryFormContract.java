@@ -3,6 +3,7 @@ package dev.freno.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.freno.change.run.JobOptions;
 import dev.freno.change.script.Script;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
@@ -156,8 +157,7 @@ interface EveryFormContract {
                 recording.start();
                 Script.Job checked =
                         Script.validate(input, database()::connect).jobs().get(0);
-                ChangeJob.Options options =
-                        new ChangeJob.Options("purge " + input.hashCode(), null, Duration.ofSeconds(1), 100);
+                JobOptions options = new JobOptions("purge " + input.hashCode(), null, Duration.ofSeconds(1), 100);
                 try (ChangeJob job =
                         new ChangeJob(checked.task(), checked.plan(), options, database()::connect, notice -> {})) {
                     assertThat(ConcurrentWritesFixture.runToEnd(job).changed()).isEqualTo(300);
@@ -190,7 +190,7 @@ interface EveryFormContract {
                         "ALTER TABLE orders ADD note INT",
                         "UPDATE orders SET note = id");
 
-        ChangeJob.Options options = new ChangeJob.Options(null, null, Duration.ofSeconds(1), 100);
+        JobOptions options = new JobOptions(null, null, Duration.ofSeconds(1), 100);
         try (ChangeJob job =
                 new ChangeJob(checked.task(), checked.plan(), options, database()::connect, notice -> {})) {
             ConcurrentWritesFixture.runToEnd(job);

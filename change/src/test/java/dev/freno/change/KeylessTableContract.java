@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.freno.change.run.StepResult;
 import dev.freno.change.task.ChangeTask;
 import java.sql.SQLException;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.freno.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.change.dryrun.DryRunResult;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.task.ChangeTask;

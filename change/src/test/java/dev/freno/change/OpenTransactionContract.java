@@ -3,6 +3,7 @@ package dev.freno.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.freno.change.run.StepResult;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.Sql;

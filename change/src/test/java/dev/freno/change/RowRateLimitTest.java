@@ -3,6 +3,7 @@ package dev.freno.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import dev.freno.change.run.StepResult;
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.freno.cli;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -16,5 +17,19 @@ class CliArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("dev.freno.(**)").should().beFreeOfCycles().check(CLI);
+    }
+
+    /** The sampler only passes the queries of the node's SessionCounter on to the job's session. */
+    @Test
+    void changeCommandLeavesAllSqlToTheEngine() {
+        noClasses()
+                .that()
+                .resideInAPackage("dev.freno.cli.change..")
+                .and()
+                .doNotHaveSimpleName("SessionSampler")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(".*\\.(Sql|(Bound|Prepared)?Statement|Proxy)")
+                .check(CLI);
     }
 }

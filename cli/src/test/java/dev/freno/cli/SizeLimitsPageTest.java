@@ -44,16 +44,16 @@ class SizeLimitsPageTest {
             | what is limited | limit | what happens at the limit |
             |---|---|---|
             | intended rows of a chunk | {change.chunk.ChunkSize#FIRST_ROWS} at first, and at most {change.chunk.ChunkSize#MAX_ROWS} | the chunk stops growing, even if it takes less than `--chunk-time` |
-            | retries of a chunk after a lost or refused connection, a read-only server, a statement timeout or a lack of memory | {change.RetryPolicy#MAX_FAILURES} in a row, with pauses of up to {change.RetryPolicy#LONGEST_PAUSE_MILLIS:millis} | the job ends with exit status 1. The same command resumes it |
+            | retries of a chunk after a lost or refused connection, a read-only server, a statement timeout or a lack of memory | {change.run.Retries#MAX_FAILURES} in a row, with pauses of up to {change.run.Retries#LONGEST_PAUSE_MILLIS:millis} | the job ends with exit status 1. The same command resumes it |
             | retries after a deadlock, a lock timeout or a serialization failure | no limit | |
             | retries after any other error | none | the job ends with exit status 1, and names the keys of the chunk |
             | keys of locked rows that a job leaves for later | {change.checkpoint.PostponedRows#MAX_ENCODED_LENGTH} characters: about 2,000 integers, or 400 UUIDs | the job waits at the next locked row |
-            | a query that searches for matching rows | {cli.change.JobSessions#SEARCH_TIMEOUT} | the server cancels the query |
-            | the count of matching rows for the progress line | {cli.change.JobSessions#COUNT_TIMEOUT} | the job runs without that count |
-            | an idle transaction of a suspended job | {cli.change.JobSessions#IDLE_TRANSACTION_TIMEOUT}; on MySQL, {cli.change.JobSessions#MYSQL_IDLE_SESSION_TIMEOUT} | the server ends the session, and releases its locks |
+            | a query that searches for matching rows | {change.session.Timeouts#SEARCH_TIMEOUT} | the server cancels the query |
+            | the count of matching rows for the progress line | {change.session.Timeouts#COUNT_TIMEOUT} | the job runs without that count |
+            | an idle transaction of a suspended job | {change.session.Timeouts#IDLE_TRANSACTION_TIMEOUT}; on MySQL, {change.session.MySqlSession#IDLE_SESSION_TIMEOUT} | the server ends the session, and releases its locks |
             | rows that a `SELECT` in a script prints | {change.script.SideStatement#MAX_ROWS} | further rows are not printed |
             | saved values of a script's user variables | {change.checkpoint.UserVariableStore#MAX_CHARACTERS} characters | the script is refused. Write the values into the statements |
-            | log lines that `--quiet` prints after a failure | {cli.change.RunLog#MAX_BUFFERED_LINES} | earlier lines are dropped |
+            | log lines that `--quiet` prints after a failure | {cli.change.status.RunLog#MAX_BUFFERED_LINES} | earlier lines are dropped |
 
             ## Rules and checks
 

@@ -2,7 +2,8 @@ package dev.freno.bench.change;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
-import dev.freno.change.StepResult;
+import dev.freno.change.run.JobOptions;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.script.Script;
 import dev.freno.change.script.ScriptRun;
 import dev.freno.change.session.JobConnectionFactory;
@@ -116,8 +117,8 @@ final class StepwiseJobRunner implements AutoCloseable {
         public ChangeJob startNext() throws SQLException {
             String jobName = name + " " + startedJobs;
             JobConnectionFactory withSettings = run.beginNextJob(jobName, sessions);
-            ChangeJob.Options options =
-                    new ChangeJob.Options(jobName, typedNanos, Duration.ofSeconds(1), chunkRows, deletesChildrenFirst);
+            JobOptions options =
+                    new JobOptions(jobName, typedNanos, Duration.ofSeconds(1), chunkRows, deletesChildrenFirst);
             Script.Job job = script.jobs().get(startedJobs++);
             return new ChangeJob(job.task(), job.plan(), options, withSettings, _ -> {});
         }

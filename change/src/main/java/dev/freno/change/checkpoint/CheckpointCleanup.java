@@ -4,10 +4,10 @@ import dev.freno.change.checkpoint.Checkpoint.State;
 import dev.freno.change.checkpoint.CheckpointFormat.Row;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -80,7 +80,7 @@ public final class CheckpointCleanup {
                         + IS_PART + ") AND (NOT finished OR ends_at LIKE '%&list=%' OR (" + IS_OLD
                         + " AND (ends_at LIKE 'state=REPORTED%' OR done_to LIKE '!%'))) LIMIT " + Integer.MAX_VALUE;
         Set<String> listsInUse = new HashSet<>();
-        try (PreparedStatement statement = Sql.prepare(connection, select);
+        try (BoundStatement statement = Sql.prepare(connection, select);
                 ResultSet result = statement.executeQuery()) {
             while (result.next()) {
                 Row row = TableCheckpointStore.readRow(result);

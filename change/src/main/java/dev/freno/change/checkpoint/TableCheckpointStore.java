@@ -3,12 +3,12 @@ package dev.freno.change.checkpoint;
 import dev.freno.change.checkpoint.Checkpoint.State;
 import dev.freno.change.checkpoint.CheckpointFormat.Row;
 import dev.freno.change.checkpoint.CheckpointStore.SavedCheckpoint;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.table.Dialect;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
@@ -90,7 +90,7 @@ public final class TableCheckpointStore implements CheckpointStore {
         ctid = null;
         String select = "SELECT " + COLUMNS + ", work, updated_at, " + dialect.nowMicrosExpression()
                 + " AS now_micros FROM " + table + " WHERE name = ?";
-        try (PreparedStatement statement = Sql.prepare(connection, select, name);
+        try (BoundStatement statement = Sql.prepare(connection, select, name);
                 ResultSet result = statement.executeQuery()) {
             if (!result.next()) {
                 return null;
@@ -157,7 +157,7 @@ public final class TableCheckpointStore implements CheckpointStore {
         @Nullable Object[] values = isWorkOutdated
                 ? bindValuesForRow(row, work.encode(), name, before.endsAt(), before.chunks())
                 : bindValuesForRow(row, name, before.endsAt(), before.chunks());
-        try (PreparedStatement statement = Sql.prepare(connection, dialect.addCtidLookupToUpdate(sql, ctid), values)) {
+        try (BoundStatement statement = Sql.prepare(connection, dialect.addCtidLookupToUpdate(sql, ctid), values)) {
             boolean returnsAddress = statement.execute();
             if (returnsAddress) {
                 try (ResultSet result = statement.getResultSet()) {
@@ -238,7 +238,7 @@ public final class TableCheckpointStore implements CheckpointStore {
     @Override
     public String readKeyListPart(Connection connection, String list, int part) throws SQLException {
         String select = "SELECT work, done_to FROM freno_jobs WHERE name = ? AND NOT finished";
-        try (PreparedStatement statement = Sql.prepare(connection, select, keyListPartName(list, part));
+        try (BoundStatement statement = Sql.prepare(connection, select, keyListPartName(list, part));
                 ResultSet result = statement.executeQuery()) {
             if (!result.next()) {
                 // A concurrent run may have finished the job and removed the key list. The retry then reads the

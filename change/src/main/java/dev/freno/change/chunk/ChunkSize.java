@@ -137,7 +137,7 @@ public final class ChunkSize {
      * @param time how long the chunk has run
      */
     public boolean shrinkAfterTimeout(Duration time) {
-        boolean isDueToFixedCost = !hasLastChunkTimedOut && fixedCost.canTake(time.toNanos());
+        boolean isDueToFixedCost = isDueToFixedCost(time);
         hasLastChunkTimedOut = true;
         if (isDueToFixedCost) {
             return false;
@@ -147,6 +147,15 @@ public final class ChunkSize {
         ceiling = canShrink ? rows / 2.0 : MAX_ROWS;
         rows = Math.max(1, Math.min(FIRST_ROWS, rows / DIVISOR_AFTER_TIMEOUT));
         return canShrink;
+    }
+
+    /** Returns what {@link #shrinkAfterTimeout} would, without changing the size. */
+    public boolean canShrinkAfterTimeout(Duration time) {
+        return !isDueToFixedCost(time) && !isSmallest();
+    }
+
+    private boolean isDueToFixedCost(Duration timeout) {
+        return !hasLastChunkTimedOut && fixedCost.canTake(timeout.toNanos());
     }
 
     /** Halves the chunk size after a chunk has failed. */

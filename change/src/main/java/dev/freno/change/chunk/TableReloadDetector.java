@@ -5,6 +5,7 @@ import dev.freno.change.checkpoint.TableSample;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.plan.planner.ListedKeys;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.table.ChunkRows;
@@ -12,7 +13,6 @@ import dev.freno.change.table.Dialect;
 import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
@@ -352,7 +352,7 @@ public final class TableReloadDetector {
         String select = "SELECT " + key.selectList() + ", " + expression + " FROM " + from + " WHERE (" + where
                 + ") AND " + condition.sql() + " LIMIT " + limit;
         Map<RowKey, String> hashes = new LinkedHashMap<>();
-        try (PreparedStatement statement =
+        try (BoundStatement statement =
                         Sql.prepare(connection, select, condition.values().toArray());
                 ResultSet row = statement.executeQuery()) {
             while (row.next()) {

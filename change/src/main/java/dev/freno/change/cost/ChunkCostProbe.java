@@ -3,6 +3,7 @@ package dev.freno.change.cost;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.plan.JobKind;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.syntax.Expression;
@@ -18,7 +19,6 @@ import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
@@ -162,7 +162,7 @@ public final class ChunkCostProbe {
     private long countReads(ChunkSql chunks, RowSelection query, ChunkRows rows) throws SQLException {
         long before = countRowsRead();
         Savepoint start = connection.setSavepoint();
-        try (PreparedStatement select = prepareSelect(chunks, query, rows)) {
+        try (BoundStatement select = prepareSelect(chunks, query, rows)) {
             select.execute();
         } catch (SQLException failed) {
             // After a timeout, the counters show how much was read until then. The job itself reports any other error.
@@ -173,7 +173,7 @@ public final class ChunkCostProbe {
     }
 
     /** Prepares a {@code SELECT} that reads what a query would read for a chunk, with a limit on its time and result. */
-    private PreparedStatement prepareSelect(ChunkSql chunks, RowSelection query, ChunkRows rows) throws SQLException {
+    private BoundStatement prepareSelect(ChunkSql chunks, RowSelection query, ChunkRows rows) throws SQLException {
         SqlTemplate statement = query.span().source();
         String select = "SELECT ";
         if (tables.isPostgres) {

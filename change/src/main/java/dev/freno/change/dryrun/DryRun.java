@@ -5,21 +5,21 @@ import dev.freno.change.checkpoint.JobPosition;
 import dev.freno.change.checkpoint.KeyListMetadata;
 import dev.freno.change.chunk.ChunkSize;
 import dev.freno.change.chunk.ChunkStrategy;
-import dev.freno.change.chunk.SlowChunkCauses;
-import dev.freno.change.chunk.SlowChunks;
 import dev.freno.change.chunk.find.Chunker;
 import dev.freno.change.chunk.find.KeyListChunker;
 import dev.freno.change.chunk.find.KeysetChunker;
 import dev.freno.change.chunk.find.LargeValues;
 import dev.freno.change.chunk.find.MatchingKeys;
 import dev.freno.change.chunk.write.ChunkWriter;
-import dev.freno.change.chunk.write.RepeatChunkException;
 import dev.freno.change.guard.PlannedJob;
 import dev.freno.change.guard.TriggerConfirmation;
 import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.run.SlowChunkCauses;
+import dev.freno.change.run.SlowChunks;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.session.LockHolders;
 import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlFailure;
@@ -32,7 +32,6 @@ import dev.freno.change.table.TableKey;
 import dev.freno.change.table.TableRowCount;
 import java.math.BigInteger;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -191,13 +190,17 @@ public final class DryRun {
             try {
                 boolean hasShrunk = size.rowsPerChunk() < FIRST_ROWS;
                 return runTrialChunk(chunker, writer, before, hasShrunk ? size.rowsPerChunk() : wantedRows);
-            } catch (RepeatChunkException repeated) {
-                throw repeated;
+
             } catch (SQLException failed) {
-                Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
-                if (!(slowChunks.onFailure(failed, time, size, plan) instanceof RepeatChunkException)) {
+                if (SqlFailure.of(failed).kind() != SqlFailure.Kind.SLOW) {
                     throw failed;
                 }
+                if (!size.shrinkAfterTimeout(Duration.ofNanos(System.nanoTime() - startNanos))) {
+                    transactions.rollBackOrDisconnect();
+                    slowChunks.explainTimeout(size, plan);
+                    throw failed;
+                }
+                slowChunks.reportShrinking(failed);
                 transactions.rollback();
             }
         }
@@ -257,7 +260,7 @@ public final class DryRun {
             if (statement.tokenEquals(0, "SET")) {
                 continue;
             }
-            try (PreparedStatement query =
+            try (BoundStatement query =
                     key.prepareChunkStatement(connection, dialect.explainPrefix(), statement, chunk)) {
                 dialect.slowPlanSteps(query.executeQuery())
                         .forEach(step -> found.add("for each chunk, the database plans this: " + step));

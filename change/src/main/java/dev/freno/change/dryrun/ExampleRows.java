@@ -4,6 +4,7 @@ import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.SqlFailure;
@@ -12,7 +13,6 @@ import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
 import java.math.BigInteger;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ final class ExampleRows {
                 + TableKey.commaSeparatedColumns(qualified.columns(), column -> column.name() + direction)
                 + " LIMIT 1 OFFSET " + offset;
         return searchBriefly(open -> {
-            try (PreparedStatement statement =
+            try (BoundStatement statement =
                             Sql.prepare(open, sql, condition.values().toArray());
                     ResultSet row = statement.executeQuery()) {
                 return row.next() ? key.readKey(row) : null;
@@ -150,7 +150,7 @@ final class ExampleRows {
     private List<String> readRows(Connection connection, Condition condition) throws SQLException {
         String sql = "SELECT * FROM " + matching.from() + " WHERE " + condition.sql() + " LIMIT " + ROWS;
         List<String> rows = new ArrayList<>();
-        try (PreparedStatement statement =
+        try (BoundStatement statement =
                         Sql.prepare(connection, sql, condition.values().toArray());
                 ResultSet row = statement.executeQuery()) {
             while (row.next()) {

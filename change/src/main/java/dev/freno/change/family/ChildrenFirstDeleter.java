@@ -1,6 +1,7 @@
 package dev.freno.change.family;
 
 import dev.freno.change.family.ChildTableTree.ChildReference;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
@@ -11,7 +12,6 @@ import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
 import dev.freno.change.table.TableKey.Column;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
@@ -242,7 +242,7 @@ public final class ChildrenFirstDeleter {
         private List<ParentRow> readParentRows(ChildTableTree table, String sql, Condition rows, int keyColumns)
                 throws SQLException {
             List<ParentRow> parents = new ArrayList<>();
-            try (PreparedStatement statement =
+            try (BoundStatement statement =
                             Sql.prepare(connection, sql, rows.values().toArray());
                     ResultSet row = statement.executeQuery()) {
                 while (row.next()) {

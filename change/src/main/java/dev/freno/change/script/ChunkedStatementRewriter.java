@@ -6,6 +6,7 @@ import dev.freno.change.cost.ChunkCostProbe;
 import dev.freno.change.cost.ReversedJoin;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.planner.JobPlanner;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
@@ -24,7 +25,6 @@ import dev.freno.change.table.UniqueKeyFinder;
 import dev.freno.change.task.JobFlags;
 import dev.freno.change.task.ParsedJob;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
@@ -222,7 +222,7 @@ final class ChunkedStatementRewriter {
     private List<String> findDateColumns(FromItem source) throws SQLException {
         String select = "SELECT * FROM " + source.source().text() + " LIMIT 0";
         List<String> dates = new ArrayList<>();
-        try (PreparedStatement statement = connection.prepareStatement(select);
+        try (BoundStatement statement = Sql.prepare(connection, select);
                 ResultSet empty = statement.executeQuery()) {
             ResultSetMetaData columns = empty.getMetaData();
             for (int i = 1; i <= columns.getColumnCount(); i++) {

@@ -1,5 +1,6 @@
 package dev.freno.change.script;
 
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.syntax.SqlTemplate;
@@ -8,7 +9,6 @@ import dev.freno.change.table.Dialect;
 import dev.freno.change.table.ErrorLocation;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -85,10 +85,10 @@ final class ServerCheck {
             return;
         }
         String explain = Dialect.of(connection).explainPrefix() + sql;
-        try (Statement check = connection.createStatement()) {
+        try (BoundStatement check = BoundStatement.ofPlainText(connection, explain)) {
             // The server must judge the text, not the driver's translation of its braces.
             check.setEscapeProcessing(false);
-            check.execute(explain);
+            check.execute();
         } catch (SQLException rejected) {
             if (rejected.getErrorCode() != SqlFailure.NO_EXPLAIN_IN_MYSQL) {
                 throw ErrorLocation.attachQuotation(rejected, explain);

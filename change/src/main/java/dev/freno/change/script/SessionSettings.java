@@ -3,12 +3,12 @@ package dev.freno.change.script;
 import dev.freno.change.script.StatementSafetyChecks.RefusalReason;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlTemplate;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -374,7 +374,7 @@ final class SessionSettings {
             public Connection open() throws SQLException {
                 Connection connection = sessions.open();
                 if (isPostgres) {
-                    return SetLocalConnectionProxy.wrap(connection, statements);
+                    return new SetLocalConnection(connection, statements);
                 }
                 try {
                     for (String statement : statements) {
@@ -393,15 +393,25 @@ final class SessionSettings {
             }
 
             @Override
+            public void allowMoreTime() {
+                sessions.allowMoreTime();
+            }
+
+            @Override
+            public void onChunkCommitted() {
+                sessions.onChunkCommitted();
+            }
+
+            @Override
             public void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {
-                sessions.prepareTransaction(SetLocalConnectionProxy.unwrapConnection(connection), purpose);
+                sessions.prepareTransaction(SetLocalConnection.withoutSettings(connection), purpose);
             }
         };
     }
 
     static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
+        try (BoundStatement statement = BoundStatement.ofPlainText(connection, sql)) {
+            statement.execute();
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.freno.change.script;
 import dev.freno.change.catalog.Catalog;
 import dev.freno.change.plan.effects.ExpressionEffects;
 import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
@@ -14,7 +15,6 @@ import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -133,11 +133,11 @@ public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, 
     }
 
     private static void executeAndLog(Connection connection, String text, Consumer<String> log) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
+        try (BoundStatement statement = BoundStatement.ofPlainText(connection, text)) {
             statement.setMaxRows(MAX_ROWS + 1);
             statement.setFetchSize(MAX_ROWS + 1);
-            if (statement.execute(text)) {
-                logRows(statement.getResultSet(), log);
+            if (statement.execute()) {
+                logRows(statement, log);
             }
             // PostgreSQL only warns if the account may not vacuum a table.
             SQLWarning warning = statement.getWarnings();
@@ -147,7 +147,8 @@ public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, 
         }
     }
 
-    private static void logRows(ResultSet rows, Consumer<String> log) throws SQLException {
+    private static void logRows(BoundStatement statement, Consumer<String> log) throws SQLException {
+        ResultSet rows = statement.getResultSet();
         ResultSetMetaData columns = rows.getMetaData();
         List<String> values = new ArrayList<>();
         for (int i = 1; i <= columns.getColumnCount(); i++) {
@@ -155,7 +156,7 @@ public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, 
         }
         log.accept(formatRow(values));
         int count = 0;
-        for (; rows.next(); count++) {
+        for (; statement.fetchRow(rows); count++) {
             if (count == MAX_ROWS) {
                 log.accept("  (only the first " + MAX_ROWS + " rows are shown)");
                 return;

@@ -2,6 +2,7 @@ package dev.freno.change.script;
 
 import dev.freno.change.catalog.Catalog;
 import dev.freno.change.plan.effects.HiddenAssignments;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
@@ -10,7 +11,6 @@ import dev.freno.change.table.Dialect;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.sql.Types;
 import java.util.List;
 import java.util.Locale;
@@ -43,8 +43,9 @@ final class UserVariables {
     /** Reads a user variable, and returns an SQL literal with the same value, type and collation. */
     static String readAsLiteral(Connection connection, String variable) throws SQLException {
         String query = "SELECT %1$s, HEX(%1$s), CHARSET(%1$s), COLLATION(%1$s)".replace("%1$s", variable);
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
+        try (BoundStatement statement = BoundStatement.ofPlainText(connection, query)) {
+            statement.execute();
+            ResultSet row = statement.getResultSet();
             row.next();
             if (row.getString(2) == null) {
                 return "NULL";

@@ -16,7 +16,11 @@ public interface JobConnectionFactory {
         /** The transaction searches for matching rows, which the job needs in order to continue. */
         SEARCH,
         /** The transaction counts the matching rows, which is optional for the job. */
-        COUNT
+        COUNT;
+
+        public boolean isChunk() {
+            return this == CHANGE || this == CHANGE_WITHOUT_LOCK_TIMEOUT;
+        }
     }
 
     /** Opens a database connection, which the caller closes after use. */
@@ -37,4 +41,10 @@ public interface JobConnectionFactory {
     default Duration lockTimeout() {
         return Duration.ZERO;
     }
+
+    /** Doubles the statement timeout of the next chunks, if they have one. */
+    default void allowMoreTime() {}
+
+    /** Records the job's progress, after which a raised statement timeout may shrink again. */
+    default void onChunkCommitted() {}
 }

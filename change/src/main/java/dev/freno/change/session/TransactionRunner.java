@@ -1,20 +1,23 @@
 package dev.freno.change.session;
 
 import dev.freno.change.sql.Sql;
+import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.table.Dialect;
-import dev.freno.change.table.PostgreSqlDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a job's database connection, and runs transactions on that connection. No transaction stays open between two
- * steps of the job.
+ * Runs a job's transactions on its current connection, and replaces a lost one. No transaction stays open between two
+ * steps of the job. For {@code freno change}, that connection is a {@link DatabaseSession}.
  *
- * <p>Not thread-safe.
+ * <p>Only the job's thread may use this class.
  */
 public final class TransactionRunner {
     /** The SQLSTATE class with which a server reports that it has rolled back the transaction. */
@@ -29,7 +32,7 @@ public final class TransactionRunner {
     private @Nullable String readCommittedSql;
 
     private JobConnectionFactory.TransactionPurpose chunkPurpose = JobConnectionFactory.TransactionPurpose.CHANGE;
-    private ChunkObserver chunkObserver = connection -> {};
+    private ShortQuery chunkObserver = connection -> {};
     private boolean isClockStopped;
     private boolean isCommitInDoubt;
 
@@ -39,23 +42,23 @@ public final class TransactionRunner {
         T run(Connection connection) throws SQLException;
     }
 
-    /** Runs a short query within a chunk's transaction, which it must leave open. An exception fails the chunk. */
+    /** Short work that runs on the job's connection, but is no part of the job. */
     @FunctionalInterface
-    public interface ChunkObserver {
-        void onRowsChanged(Connection connection) throws SQLException;
+    public interface ShortQuery {
+        void run(Connection connection) throws SQLException;
     }
 
     public TransactionRunner(JobConnectionFactory sessions) {
         this.sessions = sessions;
     }
 
-    /** Sets what runs right after the statements of each chunk that can be rolled back. */
-    public void observeChunks(ChunkObserver observer) {
+    /** Sets what runs right after the statements of each chunk that can be rolled back. An exception fails the chunk. */
+    public void observeChunks(ShortQuery observer) {
         chunkObserver = observer;
     }
 
     public void notifyChunkObserver() throws SQLException {
-        chunkObserver.onRowsChanged(connection());
+        chunkObserver.run(connection());
     }
 
     public boolean hasOpenConnection() {
@@ -107,6 +110,53 @@ public final class TransactionRunner {
         return result;
     }
 
+    /**
+     * Runs a query between two steps, and leaves no transaction open. Disconnects after a transient error, so that the next
+     * step logs in again, and checks that the server is still the same.
+     *
+     * @return false if the job has no connection, so that the query has not run
+     */
+    public boolean runBetweenSteps(ShortQuery query) throws SQLException {
+        Connection open = connection;
+        if (open == null) {
+            return false;
+        }
+        try {
+            query.run(open);
+            if (!open.getAutoCommit()) {
+                rollback();
+            }
+            return true;
+        } catch (SQLException failed) {
+            if (SqlFailure.of(failed).kind() == SqlFailure.Kind.PASSING || open.isClosed()) {
+                disconnect();
+            } else if (!open.getAutoCommit()) {
+                rollBackOrDisconnect();
+            }
+            throw failed;
+        }
+    }
+
+    /** Like {@link #runBetweenSteps}, with the timeouts of a chunk. Without a connection, logs in for this query alone. */
+    public List<Map<String, String>> queryBetweenSteps(String sql, Object... values) throws SQLException {
+        boolean wasConnected = hasOpenConnection();
+        List<Map<String, String>> rows = new ArrayList<>();
+        try {
+            if (!wasConnected) {
+                connect();
+            }
+            runBetweenSteps(open -> {
+                begin(JobConnectionFactory.TransactionPurpose.CHANGE, false);
+                rows.addAll(Sql.queryRows(open, sql, values));
+            });
+            return rows;
+        } finally {
+            if (!wasConnected) {
+                disconnect();
+            }
+        }
+    }
+
     /** Commits the open transaction. After an exception, the caller must roll back or close the connection. */
     public void commit() throws SQLException {
         requireWritableServer();
@@ -148,7 +198,7 @@ public final class TransactionRunner {
 
     /** Returns whether a chunk at this isolation level keeps its locks on rows that it has examined, but not changed. */
     public boolean locksExaminedRows(boolean needsRepeatableRead) throws SQLException {
-        return !(dialect() instanceof PostgreSqlDialect)
+        return dialect().locking().locksRowsThatAreRead()
                 && (needsRepeatableRead || readCommittedSql().isEmpty());
     }
 

@@ -83,22 +83,14 @@ public final class Sql {
     }
 
     /** Prepares a statement and binds its parameters. The caller closes the statement. */
-    public static PreparedStatement prepare(Connection connection, String sql, @Nullable Object... values)
+    public static BoundStatement prepare(Connection connection, String sql, @Nullable Object... values)
             throws SQLException {
-        PreparedStatement statement = connection.prepareStatement(sql);
-        for (int i = 0; i < values.length; i++) {
-            if (values[i] instanceof Parameter value) {
-                value.bind(statement, i + 1);
-            } else {
-                statement.setObject(i + 1, values[i]);
-            }
-        }
-        return statement;
+        return BoundStatement.withValues(connection, sql, values);
     }
 
     /** Executes a statement, and returns the number of affected rows. */
     public static int execute(Connection connection, String sql, @Nullable Object... values) throws SQLException {
-        try (PreparedStatement statement = prepare(connection, sql, values)) {
+        try (BoundStatement statement = prepare(connection, sql, values)) {
             statement.execute();
             return statement.getUpdateCount();
         }
@@ -108,7 +100,7 @@ public final class Sql {
     public static List<Map<String, String>> queryRows(Connection connection, String sql, @Nullable Object... values)
             throws SQLException {
         List<Map<String, String>> rows = new ArrayList<>();
-        try (PreparedStatement statement = prepare(connection, sql, values);
+        try (BoundStatement statement = prepare(connection, sql, values);
                 ResultSet answer = statement.executeQuery()) {
             while (answer.next()) {
                 Map<String, String> row = new LinkedHashMap<>();
@@ -161,7 +153,7 @@ public final class Sql {
     public static Map<String, ColumnType> readColumnTypes(Connection connection, String table) throws SQLException {
         String quote = connection.getMetaData().getIdentifierQuoteString();
         Map<String, ColumnType> columns = new LinkedHashMap<>();
-        try (PreparedStatement statement = connection.prepareStatement("SELECT * FROM " + table + " LIMIT 0");
+        try (BoundStatement statement = prepare(connection, "SELECT * FROM " + table + " LIMIT 0");
                 ResultSet result = statement.executeQuery()) {
             ResultSetMetaData types = result.getMetaData();
             for (int i = 1; i <= types.getColumnCount(); i++) {
@@ -186,6 +178,17 @@ public final class Sql {
                 throw refused;
             }
             return false;
+        }
+    }
+
+    /** Closes a connection, if there is one, and ignores that it may be broken. */
+    public static void closeQuietly(@Nullable Connection connection) {
+        try {
+            if (connection != null) {
+                connection.close();
+            }
+        } catch (SQLException broken) {
+            // The server ends the session of a broken connection by itself.
         }
     }
 }

@@ -1,10 +1,10 @@
 package dev.freno.change.table;
 
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.table.TableKey.Column;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -141,7 +141,7 @@ public final class IndexCursor {
                 order.subList(firstSorted, order.size()), column -> column.name() + (isDescending ? " DESC" : ""));
         String select = "SELECT " + results + " FROM " + from + " WHERE " + condition.sql() + " ORDER BY " + sorted
                 + " LIMIT " + limit;
-        try (PreparedStatement statement =
+        try (BoundStatement statement =
                         Sql.prepare(connection, select, condition.values().toArray());
                 ResultSet row = statement.executeQuery()) {
             for (int rows = 1; row.next(); rows++) {

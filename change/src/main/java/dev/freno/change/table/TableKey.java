@@ -1,5 +1,6 @@
 package dev.freno.change.table;
 
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
@@ -7,7 +8,6 @@ import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.Sql.Parameter;
 import dev.freno.change.syntax.SqlTemplate;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
@@ -344,7 +344,7 @@ public final class TableKey {
     }
 
     /** Prepares a statement, replacing each {@code {chunk}} placeholder by the condition for the given rows. */
-    public PreparedStatement prepareChunkStatement(
+    public BoundStatement prepareChunkStatement(
             Connection connection, String prefix, SqlTemplate statement, ChunkRows rows) throws SQLException {
         List<Parameter> values = new ArrayList<>();
         String sql = statement.replacePlaceholders(alias -> {
@@ -413,7 +413,7 @@ public final class TableKey {
 
     private @Nullable RowKey queryFirstKey(Connection connection, String rest, List<Parameter> values)
             throws SQLException {
-        try (PreparedStatement statement = Sql.prepare(
+        try (BoundStatement statement = Sql.prepare(
                         connection,
                         "SELECT " + of("k.").selectList() + " FROM " + table + " k " + rest,
                         values.toArray());

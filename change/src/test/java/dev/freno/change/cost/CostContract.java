@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.change.ChangeJob;
-import dev.freno.change.StepResult;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.planner.JobPlanner;
+import dev.freno.change.run.JobOptions;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.script.Script;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.Sql;
@@ -123,7 +124,7 @@ abstract class CostContract {
     }
 
     ChangeJob startJob(String sql, @Nullable String name) throws SQLException {
-        ChangeJob.Options options = new ChangeJob.Options(name, null, Duration.ofSeconds(1), CHUNK_ROWS);
+        JobOptions options = new JobOptions(name, null, Duration.ofSeconds(1), CHUNK_ROWS);
         return new ChangeJob(validate(sql).task(), options, this::connect, notice -> {});
     }
 

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.change.ChangeJob;
-import dev.freno.change.StepResult;
+import dev.freno.change.run.JobOptions;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
@@ -137,7 +138,7 @@ abstract class ScriptContract {
         for (Script.Job next : script.jobs()) {
             runSideStatements(run);
             String name = "test " + tests + " " + next.identity().hashCode();
-            ChangeJob.Options options = new ChangeJob.Options(name, typedNanos, Duration.ofSeconds(1), CHUNK_ROWS);
+            JobOptions options = new JobOptions(name, typedNanos, Duration.ofSeconds(1), CHUNK_ROWS);
             try (ChangeJob job = new ChangeJob(
                     next.task(), next.plan(), options, run.beginNextJob(name, this::connect), notice -> {})) {
                 if (!runJobSteps(job, finished.size() == stopInJob)) {

@@ -1,12 +1,14 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
-import dev.freno.change.MatchingRowCounter;
-import dev.freno.change.TableShare;
+import dev.freno.change.count.MatchingRowCounter;
+import dev.freno.change.count.TableShare;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.watch.StatementCanceller;
 import dev.freno.cli.change.status.RunTracker;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +36,10 @@ final class BackgroundRowCounter implements AutoCloseable {
     private Duration retryPause = FIRST_RETRY_PAUSE;
     private volatile boolean hasMetLock;
     private long startedNanos;
-    private @Nullable Thread thread;
+
+    /** The latest count; null if it could not begin. */
+    private @Nullable FutureTask<?> query;
+
     private volatile boolean isClosed;
     private volatile boolean isPostponed;
     private volatile @Nullable TableShare share;
@@ -56,11 +61,11 @@ final class BackgroundRowCounter implements AutoCloseable {
         try {
             MatchingRowCounter count = job.startRowCount();
             if (count != null) {
-                thread =
-                        Thread.ofPlatform().daemon().name("freno-count").start(() -> reportCount(count, changedBefore));
+                query = new FutureTask<>(() -> reportCount(count, changedBefore), true);
+                Thread.ofPlatform().daemon().name("freno-count").start(query);
             }
         } catch (SQLException uncounted) {
-            thread = null;
+            query = null;
             recordFailure(uncounted);
         }
     }
@@ -90,14 +95,14 @@ final class BackgroundRowCounter implements AutoCloseable {
     }
 
     /** Blocks until the number of matching rows is printed, but no longer than the given time. */
-    void awaitEnd(Duration longest) throws InterruptedException {
-        if (thread != null) {
-            thread.join(longest);
+    void awaitEnd(JobWaits waits, Duration longest) throws InterruptedException {
+        if (query != null) {
+            waits.await(query, longest);
         }
     }
 
     boolean isRunning() {
-        return thread != null && thread.isAlive() && !isPostponed;
+        return query != null && !query.isDone() && !isPostponed;
     }
 
     /** Cancels the running count. {@link #recountIfDue} begins it again. */
@@ -117,7 +122,7 @@ final class BackgroundRowCounter implements AutoCloseable {
         if ((hasMetLock || isPostponed) && ageNanos > retryPause.toNanos()) {
             retryPause = retryPause.multipliedBy(2);
             start();
-        } else if (thread != null && !thread.isAlive() && ageNanos > interval.toNanos()) {
+        } else if (query != null && query.isDone() && ageNanos > interval.toNanos()) {
             interval = interval.multipliedBy(2);
             start();
         }

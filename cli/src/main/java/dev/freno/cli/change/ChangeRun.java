@@ -2,10 +2,12 @@ package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
-import dev.freno.change.StepResult.RestartBehavior;
+import dev.freno.change.run.JobOptions;
+import dev.freno.change.run.StepResult.RestartBehavior;
 import dev.freno.change.script.Script;
-import dev.freno.change.sql.Sql;
+import dev.freno.change.session.JobSessions;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.watch.Watcher;
 import dev.freno.cli.change.status.ChangeResult;
 import dev.freno.cli.change.status.ProgressPrinter;
 import dev.freno.cli.change.status.RowTotals;
@@ -28,9 +30,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeRun {
     /** The size of all chunks in tests whose duration must not depend on the machine's load; otherwise 0. */
     private static final int FIXED_CHUNK_ROWS = Integer.getInteger("freno.test.chunkRows", 0);
+
+    private static final LongSupplier CLOCK = System::nanoTime;
 
     private final ChangeSettings change;
     private final JobIdentity identity;
@@ -175,7 +179,8 @@ public final class ChangeRun {
     }
 
     private IOException nameTypingMistake(IOException explained, Exception cause) {
-        return TypingMistakes.explain(cause, change.task(), isPostgres())
+        boolean isPostgres = database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL;
+        return TypingMistakes.explain(cause, change.task(), isPostgres)
                 .map(mistake -> new IOException(explained.getMessage() + "\n" + mistake, cause))
                 .orElse(explained);
     }
@@ -203,17 +208,20 @@ public final class ChangeRun {
     }
 
     private void watchReplicasAndRun(Connection session) throws SQLException, IOException {
-        schema = isPostgres() ? Sql.queryString(session, "SELECT current_schema()") : "";
+
         ChangeSettings.ThrottleOptions guard = change.throttling();
         if (guard.service() == null) {
             try (WatchedDatabase node = WatchedDatabase.start(database, session, guard, view::printLine)) {
                 if (!output.isQuiet()) {
                     FrenoService.noteUnaskedService(System.getenv()).ifPresent(view::printLine);
                 }
-                runThrottled(session, node.throttleClient(), guard.app(), node.storeName(), (monitor, sessions) -> {
-                    monitor.explainHolds(node::report);
-                    monitor.followServers(node, sessions);
-                });
+                runThrottled(
+                        session,
+                        node.throttleClient(),
+                        guard.app(),
+                        node.storeName(),
+                        node,
+                        timer -> timer.explainHolds(node::report));
             }
             return;
         }
@@ -225,76 +233,98 @@ public final class ChangeRun {
                 service.client(),
                 service.app(),
                 guard.store(),
-                (monitor, _) -> monitor.printAfterLongHold(service.suggestExplainCommand()));
+                null,
+                timer -> timer.printAfterLongHold(service.suggestExplainCommand()));
     }
 
+    /** @param node null if the job asks a freno service */
     private void runThrottled(
             Connection session,
             Freno client,
             String app,
             String store,
-            BiConsumer<RunMonitor, JobSessions> startMonitoring)
+            @Nullable WatchedDatabase node,
+            Consumer<ProgressTimer> explainHolds)
             throws SQLException, IOException {
 
         Freno freno = dryRunRows == null
                 ? client.withListener(tracker)
                 : client.withListener(tracker).withListener(new FirstThrottleReasonPrinter());
         Throttler throttler = freno.throttler(app, store);
-        try (RunMonitor monitor = new RunMonitor(view, tracker, stop);
-                JobSessions sessions = new JobSessions(database, change.timing(), view::printLine)) {
+        JobDatabase target = JobDatabase.of(database);
+        schema = target.sessionKind().readCurrentSchema(session);
+        try (ProgressTimer timer = new ProgressTimer(view, tracker);
+                JobSessions sessions = target.createSessions(change.timing(), CLOCK);
+                Watcher watcher = new Watcher(sessions, change.timing().statementTimeout(), CLOCK, view::printLine)) {
             sessions.adopt(session);
-            sessions.killedSessionDetector()
-                    .whenKilled(() -> stop.requestStopFromOutside(
-                            StopCause.KILLED_SESSION,
-                            "an administrator has ended the job's session in the database, so the job has stopped"));
-            stop.onStopRequested(() -> sessions.statementCanceller()
-                    .startCancelling(change.timing().statementTimeout()));
-            if (change.timing().runTimeLimit() != null) {
-                monitor.stopAfterTimeLimit(change.timing().runTimeLimit());
-            }
-            if (deadline != null) {
-                view.printLine(deadline.describe(change.timing().runTimeLimit()));
-                monitor.stopAfterTimeLimit(deadline.timeLeft());
-            }
+            watcher.start();
             RunContext run = new RunContext(
-                    sessions, throttler, view, tracker, stop, isPostgres(), !output.isQuiet(), log.hasProgressLine());
+                    target,
+                    sessions,
+                    watcher,
+                    throttler,
+                    view,
+                    tracker,
+                    stop,
+                    new JobWaits(stop),
+                    !output.isQuiet(),
+                    log.hasProgressLine());
+            connectStopSwitch(run);
             if (dryRunRows != null) {
                 dryRunJobs(run);
                 return;
             }
-            monitor.refreshLagWhileThrottled(() -> {
+            timer.refreshLagWhileThrottled(() -> {
                 var _ = freno.checkAsync(app, store);
             });
-            startMonitoring.accept(monitor, sessions);
-            if (isPostgres()) {
-                monitor.reportSyncStandbyWaits(database);
-            }
-            view.printLine("The job's id is " + identity.id() + ".");
-            StatusExchange exchange =
-                    new StatusExchange(identity, database.url().user(), run, monitor::isHeldForSwitchover);
-            try (StatusPoller status = new StatusPoller(run, exchange)) {
-                status.start(session);
-                if (stop.outsideMessage() == null) {
-                    runJobs(run, status);
-                }
-            }
-            if (!isFinished && monitor.switchoverError() != null) {
-                throw new IOException(monitor.switchoverError());
-            }
+            explainHolds.accept(timer);
+            runWithStatus(run, session, new ServerFollower(node, run));
         } finally {
             throttler.endTurn();
         }
     }
 
-    private boolean isPostgres() {
-        return database.url().kind() == DatabaseUrl.DatabaseProduct.POSTGRESQL;
+    /** Lets a killed session and the time limits stop the run, and lets a stop cancel the run's statements. */
+    private void connectStopSwitch(RunContext run) {
+        run.sessions()
+                .killedSessionDetector()
+                .whenKilled(() -> stop.requestStopFromOutside(
+                        StopCause.KILLED_SESSION,
+                        "an administrator has ended the job's session in the database, so the job has stopped"));
+        if (change.timing().runTimeLimit() != null) {
+            stop.requestStopAfter(change.timing().runTimeLimit());
+        }
+        if (deadline != null) {
+            view.printLine(deadline.describe(change.timing().runTimeLimit()));
+            stop.requestStopAfter(deadline.timeLeft());
+        }
+        stop.onStopRequested(
+                () -> run.watcher().canceller().startCancelling(change.timing().statementTimeout()));
+    }
+
+    /** Runs the jobs so that {@code freno jobs} can list and stop them. */
+    private void runWithStatus(RunContext run, Connection session, ServerFollower servers)
+            throws SQLException, IOException {
+        run.watcher().addDuty((_, _) -> servers.review());
+        view.printLine("The job's id is " + identity.id() + ".");
+        StatusExchange exchange =
+                new StatusExchange(identity, database.url().user(), run, servers::isHeldForSwitchover);
+        try (StatusPoller status = new StatusPoller(run, exchange, CLOCK)) {
+            status.start(session);
+            if (stop.outsideMessage() == null) {
+                runJobs(run, status, servers);
+            }
+        }
+        if (!isFinished && servers.switchoverError() != null) {
+            throw new IOException(servers.switchoverError());
+        }
     }
 
     private ChangeJob newJob(JobList.PreparedJob job) {
         return new ChangeJob(
                 job.work().task(),
                 job.plan(),
-                new ChangeJob.Options(
+                new JobOptions(
                         job.name(),
                         commandStartNanos,
                         change.timing().chunkTime(),
@@ -309,7 +339,7 @@ public final class ChangeRun {
      * reported only after the last output, so that a run that is stopped or killed before then does not repeat the
      * finished jobs when it is started again.
      */
-    private void runJobs(RunContext run, StatusPoller status) throws SQLException, IOException {
+    private void runJobs(RunContext run, StatusPoller status, ServerFollower servers) throws SQLException, IOException {
         JobList list;
         try {
             list = JobList.validateScript(change, run, output.command());
@@ -324,7 +354,7 @@ public final class ChangeRun {
         }
         status.onScriptChecked(list);
         JobLeftovers leftovers = new JobLeftovers(list, run);
-        StepReporter reporter = new StepReporter(list, run, leftovers, status);
+        StepReporter reporter = new StepReporter(list, run, leftovers, status, servers);
         try (ChangeRunner runner = new ChangeRunner(list.asRunnerJobs(schema, this::newJob), reporter);
                 status) {
             try (reporter) {
@@ -341,11 +371,11 @@ public final class ChangeRun {
                 throw failed;
             }
             keptRows = runner.keptRows();
-            run.sessions().statementCanceller().stopCancelling();
+            run.watcher().canceller().stopCancelling();
             if (keptRows > 0) {
                 throw reportSkippedRows(list, runner);
             }
-            view.printNoteOnFreedSpace(tracker.status(), isPostgres());
+            view.printNoteOnFreedSpace(tracker.status(), run.upkeep());
             leftovers.printVacuumCommand();
             view.printFinishedSummary(tracker.status());
             isFinished = true;
@@ -362,13 +392,13 @@ public final class ChangeRun {
      */
     private void runFinalStatements(JobList list, RunContext run, JobLeftovers leftovers) throws SQLException {
         try {
-            run.sessions().statementCanceller().allowCancellingOfOpenTransactions();
+            run.watcher().canceller().allowCancellingOfOpenTransactions();
             leftovers.vacuumAtEnd();
             list.runSideStatements(false);
         } catch (InterruptedException stopped) {
             view.printLine("Stopped after the last job. The statements that follow it have not all run.");
         } finally {
-            run.sessions().statementCanceller().stopCancelling();
+            run.watcher().canceller().stopCancelling();
         }
     }
 
@@ -447,7 +477,7 @@ public final class ChangeRun {
             JobLeftovers leftovers = new JobLeftovers(list, run);
             while (list.hasNext()) {
                 JobList.PreparedJob next = list.next(null);
-                stop.runInterruptibly(() -> run.throttler().awaitPermission(Duration.ZERO));
+                run.awaitPermission(Duration.ZERO);
                 try (ChangeJob job = newJob(next)) {
                     rows = rows.plus(new JobDryRun(next.work(), job, run, leftovers).run());
                     dryRunRows = rows;

@@ -1,11 +1,12 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
-import dev.freno.change.MatchingRowCounter;
-import dev.freno.change.RetryPolicy;
 import dev.freno.change.RowRateLimit;
-import dev.freno.change.TableShare;
+import dev.freno.change.count.MatchingRowCounter;
+import dev.freno.change.count.TableShare;
 import dev.freno.change.dryrun.DryRunResult;
+import dev.freno.change.run.Retries;
+import dev.freno.change.session.GaveWayException;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.change.status.ProgressPrinter;
 import dev.freno.cli.change.status.RowTotals;
@@ -37,7 +38,7 @@ final class JobDryRun {
      */
     RowTotals run() throws SQLException, InterruptedException {
         OptionalLong walPosition = leftovers.beforeTrial(job);
-        DryRunResult trial = tryChunkWithRetries();
+        DryRunResult trial = run.newRetries(JobDryRun::describeRetryOfChunk).run(_ -> true, job::dryRun);
         long keptWalBytes = leftovers.afterTrial(job, trial, walPosition);
         RowTotals tried = new RowTotals(trial.tables(), trial.movesRows());
         view.printLine("Tried " + RowTotals.formatRows(trial.rows()) + " in "
@@ -49,22 +50,10 @@ final class JobDryRun {
         return tried;
     }
 
-    /** Runs the dry run's chunk, and retries it like a real chunk after a statement timeout or a lock timeout. */
-    private DryRunResult tryChunkWithRetries() throws SQLException, InterruptedException {
-        RetryPolicy retries = new RetryPolicy();
-        while (true) {
-            try {
-                return job.dryRun();
-            } catch (SQLException failed) {
-                SqlFailure failure = SqlFailure.of(failed);
-                run.pauseBeforeRetry(
-                        retries,
-                        failure,
-                        failure.kind() == SqlFailure.Kind.BUSY && !(failed instanceof GaveWayException)
-                                ? "waiting: another session has locked rows of this chunk"
-                                : "trying again: " + failure.message());
-            }
-        }
+    private static String describeRetryOfChunk(SqlFailure failure) {
+        return failure.kind() == SqlFailure.Kind.BUSY && !(failure.cause() instanceof GaveWayException)
+                ? "waiting: another session has locked rows of this chunk"
+                : RunContext.describeRetry(failure);
     }
 
     private void printMatchCount(DryRunResult trial, long keptWalBytes) throws InterruptedException {
@@ -91,19 +80,11 @@ final class JobDryRun {
 
     /** Counts the matching rows, and begins again after a migration. Returns null if no query can count them. */
     private @Nullable TableShare countRowsDespiteLocks() throws SQLException, InterruptedException {
-        RetryPolicy retries = new RetryPolicy();
-        while (true) {
-            try {
-                MatchingRowCounter count = job.startRowCount();
-                return count == null ? null : count.countShare();
-            } catch (SQLException failed) {
-                SqlFailure failure = SqlFailure.of(failed);
-                if (failure.kind() != SqlFailure.Kind.BUSY) {
-                    throw failed;
-                }
-                run.pauseBeforeRetry(retries, failure, "counting again: " + failure.message());
-            }
-        }
+        Retries retries = run.newRetries(failure -> "counting again: " + failure.message());
+        return retries.<@Nullable TableShare>run(failure -> failure.kind() == SqlFailure.Kind.BUSY, () -> {
+            MatchingRowCounter count = job.startRowCount();
+            return count == null ? null : count.countShare();
+        });
     }
 
     /**

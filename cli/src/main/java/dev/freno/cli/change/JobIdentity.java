@@ -19,12 +19,6 @@ public record JobIdentity(String id) {
 
     public static final int ID_DIGITS = 6;
 
-    /**
-     * Both keys of the shared advisory lock that a job holds on a direct connection to PostgreSQL; "fren" in ASCII. The lock
-     * proves that the backend serves only the job. A name does not, because a pooler can pass it on.
-     */
-    public static final int OWN_BACKEND_LOCK = 0x6672656e;
-
     static JobIdentity of(ChangeSettings change) {
         String statement = describe(change.task());
         return new JobIdentity(

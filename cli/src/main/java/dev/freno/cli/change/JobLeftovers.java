@@ -1,20 +1,15 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
-import dev.freno.change.RetryPolicy;
-import dev.freno.change.StepResult;
 import dev.freno.change.dryrun.DryRunResult;
-import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
 import dev.freno.cli.change.status.DiskSpaceNotes;
 import dev.freno.cli.change.status.RowTotals;
 import java.sql.SQLException;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -23,21 +18,13 @@ import java.util.Set;
  * either vacuums the changed tables or prints the command for that. Not thread-safe.
  */
 final class JobLeftovers {
-    private static final String QUALIFIED_NAME =
-            "SELECT relnamespace::regnamespace || '.' || quote_ident(relname) AS name"
-                    + " FROM pg_catalog.pg_class WHERE oid = to_regclass(?) AND relkind IN ('r', 'p')";
 
     private final JobList jobs;
     private final RunContext run;
     private final boolean vacuums;
+    private final VacuumSchedule schedule;
     private final RetainedWalWarning wal;
     private final OldSnapshotWarning snapshot;
-
-    /** For {@code --vacuum}: the tables of all jobs so far, by their qualified names. */
-    private final Map<String, TableVacuum> vacuumsOfRun = new LinkedHashMap<>();
-
-    /** The same for the current job, by the names in its statements. The list is empty for a view or a foreign table. */
-    private final Map<String, List<TableVacuum>> vacuumsOfJob = new HashMap<>();
 
     /** Without {@code --vacuum}: the qualified names of the tables in which a job has left many dead rows. */
     private final Set<String> tablesToVacuum = new LinkedHashSet<>();
@@ -48,8 +35,9 @@ final class JobLeftovers {
         this.jobs = jobs;
         this.run = run;
         this.vacuums = jobs.currentWork().timing().vacuums();
-        this.wal = new RetainedWalWarning(run.view());
-        this.snapshot = new OldSnapshotWarning(run.view(), run.isPostgres());
+        this.schedule = new VacuumSchedule(jobs, run);
+        this.wal = new RetainedWalWarning(run.view(), run.upkeep());
+        this.snapshot = new OldSnapshotWarning(run.view(), run.upkeep());
     }
 
     /** @throws IllegalArgumentException before a job's first chunk, if the account may not vacuum one of its tables */
@@ -71,7 +59,7 @@ final class JobLeftovers {
             wal.estimateFromProgress(job, run.tracker().status().currentJob().shareForExtrapolation());
         }
         if (vacuums) {
-            vacuumGrownTables(job, rowsOfChunk, chunk.isLast());
+            schedule.vacuumGrownTables(job, findTablesWithDeadRows(rowsOfChunk.tables()), chunk.isLast());
         }
     }
 
@@ -82,9 +70,7 @@ final class JobLeftovers {
     }
 
     private void warn(ChangeJob job, List<TableRowCount> tables) {
-        if (run.isPostgres()) {
-            wal.warnOnce(job);
-        }
+        wal.warnOnce(job);
         if (!findTablesWithDeadRows(tables).isEmpty()) {
             snapshot.warnIfDue(job);
         }
@@ -98,75 +84,28 @@ final class JobLeftovers {
             return;
         }
         snapshot.warn(job);
-        if (run.isPostgres() && !vacuums && !jobs.endsWithMaintenance()) {
+        if (!vacuums && !jobs.endsWithMaintenance()) {
             for (TableRowCount count : large) {
-                BetweenChunks.queryRowsIfPossible(job, QUALIFIED_NAME, count.table())
-                        .forEach(row -> tablesToVacuum.add(row.getOrDefault("name", "")));
+                try {
+                    run.upkeep()
+                            .findTableToVacuum(job::queryBetweenSteps, count.table())
+                            .ifPresent(tablesToVacuum::add);
+                } catch (SQLException unavailable) {
+                    // The advice to vacuum must not fail a finished job.
+                }
             }
         }
     }
 
     private void prepareVacuums(ChangeJob job, List<TableRowCount> tables) throws SQLException, InterruptedException {
-        vacuumsOfJob.clear();
-        RetryPolicy retries = new RetryPolicy();
-        while (vacuums) {
-            try {
-                for (String later : vacuumsOfRun.isEmpty() ? jobs.findTablesOfLaterJobs() : List.<String>of()) {
-                    TableVacuum.requireRight(later, run);
-                }
-                for (TableRowCount count : findTablesWithDeadRows(tables)) {
-                    prepareVacuum(job, count.table(), true);
-                }
-                return;
-            } catch (SQLException failed) {
-                SqlFailure failure = SqlFailure.of(failed);
-                run.pauseBeforeRetry(retries, failure, "trying again: " + failure.message());
-            }
-        }
-    }
-
-    private void prepareVacuum(ChangeJob job, String table, boolean requiresRight) throws SQLException {
-        List<TableVacuum> found = List.of();
-        for (Map<String, String> row : BetweenChunks.queryRows(job, QUALIFIED_NAME, table)) {
-            String name = row.getOrDefault("name", "");
-            TableVacuum vacuum = vacuumsOfRun.get(name);
-            if (vacuum == null) {
-                if (requiresRight) {
-                    TableVacuum.requireRight(name, run);
-                }
-                vacuum = TableVacuum.prepare(job, name, run);
-                vacuumsOfRun.put(name, vacuum);
-            }
-            found = List.of(vacuum);
-        }
-        vacuumsOfJob.put(table, found);
-    }
-
-    private void vacuumGrownTables(ChangeJob job, RowTotals rowsOfChunk, boolean isLastChunk)
-            throws SQLException, InterruptedException {
-        for (TableRowCount count : findTablesWithDeadRows(rowsOfChunk.tables())) {
-            try {
-                if (!vacuumsOfJob.containsKey(count.table())) {
-                    // --children-first reports a child table only after it has deleted from it.
-                    prepareVacuum(job, count.table(), false);
-                }
-            } catch (SQLException failed) {
-                continue;
-            }
-            // A delete does not make a table grow.
-            if (count.action() == Action.UPDATED && !isLastChunk) {
-                for (TableVacuum vacuum : vacuumsOfJob.getOrDefault(count.table(), List.of())) {
-                    vacuum.vacuumIfGrown(job, count.rows());
-                }
-            }
+        if (vacuums) {
+            schedule.prepareVacuums(job, findTablesWithDeadRows(tables));
         }
     }
 
     /** Warns of what keeps WAL, before a dry run's chunks. Returns the WAL position for {@link #afterTrial}, if needed. */
     OptionalLong beforeTrial(ChangeJob job) {
-        if (run.isPostgres()) {
-            wal.warnOnce(job);
-        }
+        wal.warnOnce(job);
         return wal.readPositionIfKept(job);
     }
 
@@ -199,8 +138,6 @@ final class JobLeftovers {
 
     /** With {@code --vacuum}, vacuums the tables of all jobs. */
     void vacuumAtEnd() throws SQLException, InterruptedException {
-        for (TableVacuum vacuum : vacuumsOfRun.values()) {
-            vacuum.vacuumAtEnd();
-        }
+        schedule.vacuumAtEnd();
     }
 }

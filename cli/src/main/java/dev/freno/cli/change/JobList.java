@@ -2,12 +2,12 @@ package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
-import dev.freno.change.RetryPolicy;
 import dev.freno.change.guard.GuardedPlan;
 import dev.freno.change.plan.FiredTriggers;
 import dev.freno.change.script.Script;
 import dev.freno.change.script.ScriptRun;
 import dev.freno.change.script.SideStatement;
+import dev.freno.change.session.GaveWayException;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.SqlFailure;
@@ -18,7 +18,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +72,7 @@ final class JobList {
         Script script;
         try {
             Script.Listener listener = new CheckProgress(run, command);
-            script = runWithRetries(
-                    run, () -> Script.validate(change.task(), change.jobFlags(), run.sessions(), listener));
+            script = run.retry(() -> Script.validate(change.task(), change.jobFlags(), run.sessions(), listener));
         } catch (CancellationException stopped) {
             throw new InterruptedException(stopped.getMessage());
         } catch (RefusedException refusal) {
@@ -153,7 +154,7 @@ final class JobList {
             run.view().printLine("Running " + statement.quotation());
             try {
                 if (!statement.isQuery()) {
-                    run.stop().runInterruptibly(() -> run.throttler().awaitPermission(Duration.ZERO));
+                    run.awaitPermission(Duration.ZERO);
                 }
                 runDespiteMigrations(statement);
             } catch (SQLException failed) {
@@ -169,21 +170,17 @@ final class JobList {
 
     /** Repeats a side statement that has given way to a migration, and has then had to wait for its locks. */
     private void runDespiteMigrations(SideStatement statement) throws SQLException, InterruptedException {
-        RetryPolicy retries = new RetryPolicy();
-        boolean hasGivenWay = false;
-        while (true) {
-            try {
-                scriptRun.runSideStatement(statement, run.sessions());
-                return;
-            } catch (SQLException failed) {
-                SqlFailure failure = SqlFailure.of(failed);
-                hasGivenWay |= failed instanceof GaveWayException;
-                if (!hasGivenWay || failure.kind() != SqlFailure.Kind.BUSY) {
-                    throw failed;
-                }
-                run.pauseBeforeRetry(retries, failure, "trying again: " + failure.message());
+        AtomicBoolean hasGivenWay = new AtomicBoolean();
+        Predicate<SqlFailure> isDueToMigration = failure -> {
+            if (failure.cause() instanceof GaveWayException) {
+                hasGivenWay.set(true);
             }
-        }
+            return hasGivenWay.get() && failure.kind() == SqlFailure.Kind.BUSY;
+        };
+        run.newRetries(RunContext::describeRetry).run(isDueToMigration, () -> {
+            scriptRun.runSideStatement(statement, run.sessions());
+            return true;
+        });
     }
 
     /** Returns the statements that change rows. Settings, queries and comments are left out, as they can hold secrets. */
@@ -229,7 +226,7 @@ final class JobList {
             run.view().printLine("Job " + startedJobs + " of " + script.jobs().size() + ": " + job.sql());
         }
         String name = schema == null ? null : change.checkpointName(schema, job.identity());
-        JobConnectionFactory sessions = runWithRetries(run, () -> scriptRun.beginNextJob(name, run.sessions()));
+        JobConnectionFactory sessions = run.retry(() -> scriptRun.beginNextJob(name, run.sessions()));
         currentWork = change.withTask(job.task());
         return new PreparedJob(currentWork, job.plan(), sessions, name);
     }
@@ -271,25 +268,5 @@ final class JobList {
      */
     String prependSetStatements(String statement) {
         return statement.isEmpty() ? "" : scriptRun.settingsAsScript() + statement;
-    }
-
-    private interface SqlQuery<T> {
-        T get() throws SQLException;
-    }
-
-    /**
-     * Retries a preparatory query after a transient error, such as a failover or a locked table, as a chunk would be
-     * retried.
-     */
-    private static <T> T runWithRetries(RunContext run, SqlQuery<T> attempt) throws SQLException, InterruptedException {
-        RetryPolicy retries = new RetryPolicy();
-        while (true) {
-            try {
-                return attempt.get();
-            } catch (SQLException failed) {
-                SqlFailure failure = SqlFailure.of(failed);
-                run.pauseBeforeRetry(retries, failure, "trying again: " + failure.message());
-            }
-        }
     }
 }

@@ -2,8 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.RowRateLimit;
-import dev.freno.change.StepResult;
-import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.run.StepResult;
 import dev.freno.cli.change.pace.SpeedController;
 import dev.freno.cli.change.status.Slowdowns.Cause;
 import java.sql.SQLException;
@@ -27,8 +26,8 @@ final class JobPacer {
     private long chunkEndNanos = System.nanoTime();
     private Duration pause = Duration.ZERO;
 
-    /** The job's connection, if the application's load is to be sampled during the pause. */
-    private @Nullable TransactionRunner sampledSession;
+    /** The job, if the application's load is to be sampled during the pause. */
+    private @Nullable ChangeJob sampledJob;
 
     JobPacer(ChangeSettings change, RunContext run) {
         this.timing = change.timing();
@@ -52,7 +51,7 @@ final class JobPacer {
             rateLimit.recordStep(job, step, nowNanos);
         }
         if (load != null && step instanceof StepResult.JobReady) {
-            job.sessionBetweenSteps().observeChunks(load::sampleBeforeCommit);
+            job.observeChunks(load::sampleBeforeCommit);
         }
         if (!(step instanceof StepResult.ChunkDone chunk)) {
             return;
@@ -60,7 +59,7 @@ final class JobPacer {
         chunkEndNanos = nowNanos;
         cause = Cause.MAX_RATE;
         pause = rateLimit == null ? Duration.ZERO : rateLimit.remainingPause(nowNanos);
-        sampledSession = null;
+        sampledJob = null;
         if (chunk.isLast()) {
             if (load != null) {
                 load.onJobEnded();
@@ -71,8 +70,8 @@ final class JobPacer {
         // A job that --max-rate keeps below the lowest speed needs no samples.
         boolean isSlowEnough = chunk.time().toNanos() <= SpeedController.MIN_SPEED * pause.toNanos();
         if (load != null && !isSlowEnough) {
-            sampledSession = job.sessionBetweenSteps();
-            extendPause(load.sampleAfterChunk(sampledSession, chunk.time()), Cause.LOAD);
+            sampledJob = job;
+            extendPause(load.sampleAfterChunk(sampledJob, chunk.time()), Cause.LOAD);
         }
     }
 
@@ -82,9 +81,9 @@ final class JobPacer {
      */
     void awaitRowCount(ChangeJob job, BackgroundRowCounter count) throws SQLException, InterruptedException {
         while (count.isWorthWaitingFor()) {
-            run.stop().runInterruptibly(() -> count.awaitEnd(SpeedController.SHORTEST_SAMPLE_INTERVAL));
+            count.awaitEnd(run.waits(), SpeedController.SHORTEST_SAMPLE_INTERVAL);
             if (load != null && count.isRunning()) {
-                load.sampleDuringRowCount(job.sessionBetweenSteps());
+                load.sampleDuringRowCount(job);
             }
         }
     }
@@ -112,13 +111,13 @@ final class JobPacer {
             run.throttler().endTurn();
         }
         for (long fromNanos = System.nanoTime(); endNanos - fromNanos > 0; ) {
-            long sleepNanos = load == null || sampledSession == null
+            long sleepNanos = load == null || sampledJob == null
                     ? LONGEST_SLEEP_NANOS
                     : load.nanosUntilSample(fromNanos - chunkEndNanos);
             Duration sleep = Duration.ofNanos(Math.min(endNanos - fromNanos, sleepNanos));
-            run.stop().runInterruptibly(() -> Thread.sleep(sleep));
-            if (load != null && sampledSession != null) {
-                load.sampleDuringPause(sampledSession, System.nanoTime() - chunkEndNanos);
+            run.waits().sleep(sleep);
+            if (load != null && sampledJob != null) {
+                load.sampleDuringPause(sampledJob, System.nanoTime() - chunkEndNanos);
             }
             long toNanos = System.nanoTime();
             run.tracker().onSlowedDown(cause, Duration.ofNanos(toNanos - fromNanos));

@@ -1,11 +1,10 @@
 package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
+import dev.freno.change.upkeep.Upkeep;
 import dev.freno.cli.change.status.ProgressPrinter;
 import dev.freno.cli.terminal.DisplayFormat;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -14,24 +13,6 @@ import org.jspecify.annotations.Nullable;
  * much WAL that will be. Not thread-safe.
  */
 final class RetainedWalWarning {
-    private static final String WAL_POSITION =
-            "SELECT pg_catalog.pg_wal_lsn_diff(pg_catalog.pg_current_wal_insert_lsn(), '0/0')::bigint AS bytes";
-
-    /** An empty archive_command is no failure, but the server keeps all WAL until a command is set. */
-    private static final String WAL_KEEPERS = """
-            (SELECT 'the replication slot ' || slot_name || CASE WHEN active
-                 THEN ' is ' || pg_size_pretty(pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn)) || ' behind'
-                 ELSE ' has no consumer' END AS cause
-             FROM pg_catalog.pg_replication_slots
-             WHERE wal_status <> 'lost' AND (NOT active OR pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn) > 2 ^ 30)
-             ORDER BY restart_lsn, slot_name LIMIT 5)
-            UNION ALL
-            SELECT 'archiving of WAL fails (see pg_stat_archiver)' FROM pg_catalog.pg_stat_archiver
-            WHERE current_setting('archive_mode') <> 'off' AND last_failed_time > coalesce(last_archived_time, '-infinity')
-            UNION ALL
-            SELECT 'archive_mode is on, but archive_command is empty'
-            WHERE current_setting('archive_mode') <> 'off' AND current_setting('archive_command') = ''
-              AND coalesce(current_setting('archive_library', true), '') = ''""";
 
     /** The estimate is made when the job has advanced by this share, or for {@link #MEASURED_TIME}. */
     private static final double MEASURED_SHARE = 0.1;
@@ -40,6 +21,7 @@ final class RetainedWalWarning {
     private static final double LEAST_SHOWN_BYTES = 1e6;
 
     private final ProgressPrinter view;
+    private final Upkeep upkeep;
     private boolean hasChecked;
     private boolean isWalKept;
 
@@ -50,8 +32,9 @@ final class RetainedWalWarning {
 
     private record Measurement(long walPosition, double completedFraction, long nanos) {}
 
-    RetainedWalWarning(ProgressPrinter view) {
+    RetainedWalWarning(ProgressPrinter view, Upkeep upkeep) {
         this.view = view;
+        this.upkeep = upkeep;
     }
 
     /** Prints a warning for each slot or archiver that keeps WAL. Only the first call of a run does anything. */
@@ -60,18 +43,15 @@ final class RetainedWalWarning {
             return;
         }
         hasChecked = true;
-        for (Map<String, String> keeper : BetweenChunks.queryRowsIfPossible(job, WAL_KEEPERS)) {
+        for (String keeper : upkeep.findWalKeepers(job::queryBetweenSteps)) {
             isWalKept = true;
-            view.printLine("Warning: " + keeper.get("cause") + ", so the job's WAL will stay on the primary's disk.");
+            view.printLine("Warning: " + keeper + ", so the job's WAL will stay on the primary's disk.");
         }
     }
 
     /** Returns the server's WAL position in bytes if something keeps the WAL, and otherwise nothing. */
     OptionalLong readPositionIfKept(ChangeJob job) {
-        List<Map<String, String>> rows = isWalKept ? BetweenChunks.queryRowsIfPossible(job, WAL_POSITION) : List.of();
-        return rows.stream()
-                .mapToLong(row -> Long.parseLong(row.getOrDefault("bytes", "0")))
-                .findFirst();
+        return isWalKept ? upkeep.readWalPosition(job::queryBetweenSteps) : OptionalLong.empty();
     }
 
     /** Measures the WAL of the job's first chunks, and then prints the estimate. Call it after each chunk but the last. */

@@ -1,11 +1,11 @@
 package dev.freno.cli.change;
 
-import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.ChangeJob;
+import dev.freno.change.session.DatabaseSession;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.change.pace.JobSessionFilter;
 import dev.freno.cli.change.pace.SpeedController;
-import dev.freno.cli.change.pace.WorkSignal;
 import dev.freno.server.net.SessionCounter;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -37,7 +37,7 @@ final class SessionSampler {
 
     SessionSampler(RunContext run) {
         this.run = run;
-        this.counter = run.isPostgres() ? SessionCounter.POSTGRESQL : SessionCounter.MYSQL;
+        this.counter = run.database().sessionCounter();
         this.controller = new SpeedController(counter.sensitivity());
     }
 
@@ -54,9 +54,9 @@ final class SessionSampler {
     }
 
     /** Takes a sample unless the chunk has taken one, and returns how long the job must pause. */
-    Duration sampleAfterChunk(TransactionRunner session, Duration chunkTime) {
+    Duration sampleAfterChunk(ChangeJob job, Duration chunkTime) {
         if (!hasSampleOfChunk && (fastestSampleNanos == 0 || isShortestIntervalOver())) {
-            sampleBetweenChunks(session, controller::recordSampleInChunk);
+            sampleBetweenChunks(job, controller::recordSampleInChunk);
         }
         hasSampleOfChunk = false;
         return isRefused ? Duration.ZERO : controller.pauseAfter(chunkTime);
@@ -73,10 +73,10 @@ final class SessionSampler {
     }
 
     /** Samples the active sessions, if a sample is due, while the job waits for the count of the matching rows. */
-    void sampleDuringRowCount(TransactionRunner session) {
+    void sampleDuringRowCount(ChangeJob job) {
         controller.recordBackgroundQuery(true);
         if (isShortestIntervalOver()) {
-            sampleBetweenChunks(session, controller::recordSampleInPause);
+            sampleBetweenChunks(job, controller::recordSampleInPause);
         }
     }
 
@@ -93,9 +93,9 @@ final class SessionSampler {
     }
 
     /** Takes a sample if one is due. */
-    void sampleDuringPause(TransactionRunner session, long pausedNanos) {
+    void sampleDuringPause(ChangeJob job, long pausedNanos) {
         if (nanosUntilSample(pausedNanos) == 0) {
-            sampleBetweenChunks(session, controller::recordSampleInPause);
+            sampleBetweenChunks(job, controller::recordSampleInPause);
         }
     }
 
@@ -120,38 +120,24 @@ final class SessionSampler {
         int sessions = counter.countActiveOfApplication(sql -> Sql.queryLastColumn(connection, sql));
         long nanos = System.nanoTime() - startNanos;
         fastestSampleNanos = fastestSampleNanos == 0 ? nanos : Math.min(fastestSampleNanos, nanos);
-        return run.isPostgres() ? sessions : jobFilter.subtractJobs(sessions, () -> countJobSessions(connection));
+        DatabaseSession own = DatabaseSession.of(connection);
+        return run.sessions().kind().namesJobSessions()
+                ? sessions
+                : jobFilter.subtractJobs(sessions, () -> run.sessions().countWorkersBeside(own));
     }
 
-    /** Counts the other working sessions of all jobs. Without named locks, only those of this run are known. */
-    private int countJobSessions(Connection connection) {
-        CancellableSession sampling = CancellableSession.fromProxiedConnection(connection);
-        long ofThisRun = run.sessions().statementCanceller().findOpenTransactions().stream()
-                .filter(transaction -> !transaction.session().equals(sampling))
-                .count();
-        return Math.max(
-                (int) ofThisRun,
-                CancellableSession.findWorkSignal(connection)
-                        .map(WorkSignal::countOtherWorkers)
-                        .orElse(0));
-    }
-
-    private void sampleBetweenChunks(TransactionRunner session, BiConsumer<Integer, Duration> record) {
+    private void sampleBetweenChunks(ChangeJob job, BiConsumer<Integer, Duration> record) {
         Duration elapsed = takeTimeSinceLastSample();
-        if (isRefused || !session.hasOpenConnection()) {
+        if (isRefused) {
             return;
         }
         try {
-            Connection connection = session.connection();
-            if (run.isPostgres()) {
-                connection.setAutoCommit(true);
-            }
-            int sessions = countActiveSessions(connection);
-            countWaitingSessionsIfDue(connection, sessions);
-            if (!connection.getAutoCommit()) {
-                connection.rollback();
-            }
-            record.accept(sessions, elapsed);
+            job.runBetweenSteps(connection -> {
+                DatabaseSession.of(connection).prepareSingleQuery();
+                int sessions = countActiveSessions(connection);
+                countWaitingSessionsIfDue(connection, sessions);
+                record.accept(sessions, elapsed);
+            });
         } catch (SQLException failed) {
             SqlFailure failure = SqlFailure.of(failed);
             isRefused = failure.kind() == SqlFailure.Kind.FINAL;
@@ -159,10 +145,6 @@ final class SessionSampler {
                 run.view()
                         .printLine("Warning: the job cannot give way to the application, because it cannot count the"
                                 + " active sessions: " + failure.message() + ". --max-rate sets a fixed limit.");
-            }
-            if (failure.kind() == SqlFailure.Kind.PASSING) {
-                // The next step reconnects, and reports the error if the server stays unreachable.
-                session.disconnect();
             }
         }
     }

@@ -1,6 +1,6 @@
 package dev.freno.cli.change;
 
-import dev.freno.change.TableShare;
+import dev.freno.change.count.TableShare;
 import java.sql.SQLException;
 import java.time.Duration;
 
@@ -35,7 +35,7 @@ final class ShareOfTable {
             run.view()
                     .printLine("Warning: this deletes more than nine tenths of the table. If that is a mistake, press"
                             + " Ctrl-C within " + TIME_FOR_CTRL_C.toSeconds() + " seconds.");
-            run.stop().runInterruptibly(() -> Thread.sleep(TIME_FOR_CTRL_C));
+            run.waits().sleep(TIME_FOR_CTRL_C);
         }
     }
 }

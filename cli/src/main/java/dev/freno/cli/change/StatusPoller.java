@@ -2,74 +2,73 @@ package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.checkpoint.JobRegistry;
+import dev.freno.change.session.DatabaseSession;
+import dev.freno.change.session.KilledSessionDetector;
 import dev.freno.change.session.TransactionRunner;
-import dev.freno.change.sql.Sql;
-import dev.freno.cli.change.pace.WorkSignal;
+import dev.freno.change.watch.SideConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link StatusExchange} a few times a second, whatever the job is doing, and usually without another login:
- *
- * <ul>
- *   <li>Between two steps, the job's thread uses the job's connection.
- *   <li>While the job waits, the poller's thread borrows that connection.
- *   <li>During a long statement, or while the job has no connection, the poller's thread opens a connection of its own.
- * </ul>
+ * Runs a {@link StatusExchange} a few times a second, whatever the job is doing, and usually without another login. Between
+ * two steps and while it waits, the job's thread does that on the job's connection. During a long statement, or while the job
+ * has no connection, the watcher does it on the side connection.
  *
  * <p>A failed exchange never fails the job. Only the job's thread may call this class.
  */
-final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
+final class StatusPoller implements JobWaits.Chores, AutoCloseable {
     private static final long INTERVAL_NANOS = Duration.ofMillis(400).toNanos();
-    private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** The poller logs in after this time without an exchange. Before the first job is planned, it waits three times as long. */
+    /** The watcher steps in after this time without an exchange. Before the first job is planned, it waits three times as long. */
     private static final long OVERDUE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final long OWN_CONNECTION_IDLE_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long WATCHER_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
     private static final long LONGEST_LOGIN_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /** A waiting job without {@code freno_jobs} appears in the process list this often. */
+    private static final long VISIBLE_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
 
     /** The run's end is not reported if an exchange hangs for longer than this. */
     private static final long CLOSE_SECONDS = 2;
 
-    /** MariaDB's process list shows only running statements, so a pausing job without {@code freno_jobs} runs this one. */
-    private static final String STAY_VISIBLE_IN_MYSQL = "DO SLEEP(0.04)";
-
-    private static final long VISIBLE_INTERVAL_NANOS = Duration.ofMillis(200).toNanos();
-
     private final RunContext run;
     private final StatusExchange exchange;
     private final KilledSessionDetector kills;
+    private final LongSupplier clock;
 
-    /** Held during an exchange. Guards {@link #ownConnection} and the times below it. */
+    /** Held during an exchange. A thread that finds the other one exchanging skips its turn. */
     private final ReentrantLock exchanging = new ReentrantLock();
 
-    /** Held while the poller's thread uses the job's connection. Guards {@link #isLent}. */
-    private final Object lending = new Object();
-
-    private boolean isLent;
-    private volatile @Nullable TransactionRunner jobSession;
     private volatile boolean isClosed;
-    private boolean isFinished;
+    private volatile long watcherDueNanos;
 
-    private @Nullable Connection ownConnection;
-    private long ownConnectionUsedNanos;
-    private int loginsBeforeOwnConnection;
-    private long exchangedNanos = System.nanoTime();
-    private long visibleNanos = exchangedNanos;
-    private long nextLoginNanos = exchangedNanos;
+    // Only for the job's thread.
+    private @Nullable ChangeJob job;
+    private long dueNanos;
+    private long visibleNanos;
+
+    // Only for the watcher's thread.
+    private long nextLoginNanos;
     private long loginPauseNanos = OVERDUE_NANOS;
-    private volatile long dueNanos = exchangedNanos;
 
-    StatusPoller(RunContext run, StatusExchange exchange) {
+    /** @param clock the watcher's clock */
+    StatusPoller(RunContext run, StatusExchange exchange, LongSupplier clock) {
         this.run = run;
         this.exchange = exchange;
         this.kills = run.sessions().killedSessionDetector();
+        this.clock = clock;
+        long nowNanos = clock.getAsLong();
+        this.dueNanos = nowNanos;
+        this.visibleNanos = nowNanos;
+        this.nextLoginNanos = nowNanos;
+        this.watcherDueNanos = nowNanos + 3 * OVERDUE_NANOS;
     }
 
     /** Stops the run at once if a stop request is in force, and otherwise starts polling. */
@@ -79,198 +78,117 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         } catch (SQLException failed) {
             // The job reports a problem of its own. The request is read again before the first chunk.
         }
-        run.stop().setWaitListener(this);
-        Thread.ofPlatform().daemon().name("freno-status").start(this::pollInBackground);
+        run.waits().setChores(this);
+        run.watcher().addDuty(this::exchangeIfOverdue);
     }
 
     void onScriptChecked(JobList jobs) {
         exchange.onScriptChecked(jobs.describeChanges());
     }
 
-    /** Makes the job's connection available, and has the next exchange take place before the job's first chunk. */
-    void onJobReady(ChangeJob job, String placeInScript) {
-        exchange.onJobReady(job.checkpointName(), placeInScript);
-        jobSession = job.sessionBetweenSteps();
-        dueNanos = System.nanoTime();
-    }
-
-    /** Stores the run's result, and ends the polling. */
-    void reportFinishedRun() {
-        isFinished = true;
-        close();
-    }
-
-    private boolean isDue() {
-        return !isClosed && System.nanoTime() - dueNanos >= 0;
+    /** Has the next exchange take place before the job's first chunk. */
+    void onJobReady(ChangeJob next, String placeInScript) {
+        exchange.onJobReady(next.checkpointName(), placeInScript);
+        job = next;
+        dueNanos = clock.getAsLong();
     }
 
     @Override
     public void beforeWait() {
-        if (isDue() && exchanging.tryLock()) {
-            try {
-                exchangeOnJobConnection();
-            } finally {
-                exchanging.unlock();
-            }
-        }
-        TransactionRunner session = jobSession;
-        if (session != null && session.hasOpenConnection()) {
-            CancellableSession.findWorkSignal(session.connection()).ifPresent(WorkSignal::showWaiting);
-        }
-        synchronized (lending) {
-            isLent = true;
-        }
+        exchangeIfDue();
+        runOnJobConnection(connection -> DatabaseSession.of(connection).showWaiting());
     }
 
     @Override
-    public void afterWait() {
-        synchronized (lending) {
-            isLent = false;
+    public void duringWait() {
+        exchangeIfDue();
+        if (isPolling() && !exchange.hasTable() && clock.getAsLong() - visibleNanos >= VISIBLE_INTERVAL_NANOS) {
+            runOnJobConnection(connection -> DatabaseSession.of(connection).appearInProcessList());
+            visibleNanos = clock.getAsLong();
         }
     }
 
-    private void pollInBackground() {
-        while (!isClosed) {
-            LockSupport.parkNanos(TICK_NANOS);
-            exchanging.lock();
-            try {
-                synchronized (lending) {
-                    if (isLent && isDue()) {
-                        exchangeOnJobConnection();
-                    }
-                    if (isLent && !run.isPostgres() && !exchange.hasTable()) {
-                        appearInProcessList();
-                    }
+    private boolean isPolling() {
+        return !isClosed && run.stop().stopCause() == null;
+    }
+
+    private void exchangeIfDue() {
+        if (isPolling() && clock.getAsLong() - dueNanos >= 0) {
+            runOnJobConnection(connection -> {
+                run.sessions().failIfReconnectIsDue();
+                if (tryExchange(connection, OVERDUE_NANOS)) {
+                    kills.examineOnJobSession(connection);
                 }
-                if (isOwnConnectionDue()) {
-                    exchangeOnOwnConnection();
-                } else if (isClosed
-                        || System.nanoTime() - ownConnectionUsedNanos > OWN_CONNECTION_IDLE_NANOS
-                        || run.sessions().countLoginAttempts() != loginsBeforeOwnConnection) {
-                    closeOwnConnection();
-                }
-            } finally {
-                exchanging.unlock();
-            }
+            });
+            dueNanos = clock.getAsLong() + INTERVAL_NANOS;
         }
     }
 
-    private void exchangeOnJobConnection() {
-        TransactionRunner session = jobSession;
-        if (session == null || !session.hasOpenConnection() || run.stop().stopCause() != null) {
-            return;
-        }
-        if (run.sessions().takeReconnectRequest()) {
-            // Both connections may be on the former primary.
-            session.disconnect();
-            closeOwnConnection();
-            return;
-        }
-        Connection connection = session.connection();
-        dueNanos = System.nanoTime() + INTERVAL_NANOS;
+    /** Returns whether the query has succeeded. The job's next step reports a lost connection. */
+    private boolean runOnJobConnection(TransactionRunner.ShortQuery query) {
         try {
-            exchangeOn(connection);
-            if (!run.isPostgres()) {
-                kills.examineOnJobSession(connection);
-                if (!connection.getAutoCommit()) {
-                    connection.rollback();
-                }
-            }
+            return job != null && job.runBetweenSteps(query);
         } catch (SQLException failed) {
-            if (isBroken(connection)) {
-                session.disconnect();
-            }
-        }
-    }
-
-    private void appearInProcessList() {
-        TransactionRunner session = jobSession;
-        if (isClosed
-                || session == null
-                || !session.hasOpenConnection()
-                || System.nanoTime() - visibleNanos < VISIBLE_INTERVAL_NANOS) {
-            return;
-        }
-        Connection connection = session.connection();
-        try {
-            JobRegistry.inTransaction(connection, open -> Sql.execute(open, STAY_VISIBLE_IN_MYSQL));
-        } catch (SQLException failed) {
-            if (isBroken(connection)) {
-                session.disconnect();
-            }
-        }
-        visibleNanos = System.nanoTime();
-    }
-
-    private static boolean isBroken(Connection connection) {
-        try {
-            return connection.isClosed();
-        } catch (SQLException broken) {
-            return true;
-        }
-    }
-
-    private void exchangeOn(Connection connection) throws SQLException {
-        exchange.readStopRequest(connection);
-        exchange.writeStatusIfDue(connection);
-        exchangedNanos = System.nanoTime();
-    }
-
-    private boolean isOwnConnectionDue() {
-        long nowNanos = System.nanoTime();
-        if (isClosed || run.stop().stopCause() != null || nowNanos - nextLoginNanos < 0) {
             return false;
         }
-        long overdueNanos =
-                ownConnection != null ? INTERVAL_NANOS + TICK_NANOS : OVERDUE_NANOS * (jobSession == null ? 3 : 1);
-        return kills.hasUnexaminedLoss() || (exchange.hasTable() && nowNanos - exchangedNanos >= overdueNanos);
     }
 
-    private void exchangeOnOwnConnection() {
+    /** The watcher's duty. */
+    private void exchangeIfOverdue(SideConnection side, long nowNanos) throws SQLException {
+        boolean isOverdue = exchange.hasTable() && nowNanos - watcherDueNanos >= 0;
+        if (!isPolling() || nowNanos - nextLoginNanos < 0 || !(isOverdue || kills.hasUnexaminedLoss())) {
+            return;
+        }
         try {
-            if (run.sessions().isReconnectRequested()) {
-                closeOwnConnection();
-            }
-            Connection connection = openOwnConnection();
+            Connection connection = prepare(side);
             if (kills.hasUnexaminedLoss()) {
                 JobRegistry.inTransaction(connection, kills::examineServer);
             }
-            exchangeOn(connection);
+            tryExchange(connection, WATCHER_INTERVAL_NANOS);
             loginPauseNanos = OVERDUE_NANOS;
         } catch (SQLException failed) {
-            closeOwnConnection();
-            nextLoginNanos = System.nanoTime() + loginPauseNanos;
+            nextLoginNanos = clock.getAsLong() + loginPauseNanos;
             loginPauseNanos = Math.min(2 * loginPauseNanos, LONGEST_LOGIN_PAUSE_NANOS);
+            throw failed;
         }
     }
 
-    private Connection openOwnConnection() throws SQLException {
-        ownConnectionUsedNanos = System.nanoTime();
-        Connection connection = ownConnection;
-        if (connection == null) {
-            loginsBeforeOwnConnection = run.sessions().countLoginAttempts();
-            connection = run.sessions().logIn();
-            ownConnection = connection;
-            JobRegistry.limitLockWaits(connection);
-        }
+    private static Connection prepare(SideConnection side) throws SQLException {
+        side.closeIfOnFormerPrimary();
+        Connection connection = side.get();
+        JobRegistry.limitLockWaits(connection);
         return connection;
     }
 
-    private void closeOwnConnection() {
-        Connection connection = ownConnection;
-        ownConnection = null;
+    private boolean tryExchange(Connection connection, long watcherPauseNanos) throws SQLException {
+        if (!exchanging.tryLock()) {
+            return false;
+        }
         try {
-            if (connection != null) {
-                connection.close();
+            // The run may have reported its end while the watcher logged in.
+            if (!isClosed) {
+                exchange.readStopRequest(connection);
+                exchange.writeStatusIfDue(connection);
             }
-        } catch (SQLException broken) {
-            // The server ends the session of a broken connection by itself.
+            watcherDueNanos = clock.getAsLong() + watcherPauseNanos;
+            return true;
+        } finally {
+            exchanging.unlock();
         }
     }
 
-    /** Reports the run's end. Call it before the job's connection is closed, to save a login. A second call does nothing. */
+    /** Stores the run's result, and ends the polling. */
+    void reportFinishedRun() {
+        end(true);
+    }
+
+    /** Reports an early end. Call it before the job's connection is closed, to save a login. */
     @Override
     public void close() {
+        end(false);
+    }
+
+    private void end(boolean isFinished) {
         if (isClosed) {
             return;
         }
@@ -278,9 +196,8 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         try {
             if (exchanging.tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 try {
-                    reportEnd();
+                    reportEnd(isFinished);
                 } finally {
-                    closeOwnConnection();
                     exchanging.unlock();
                 }
             }
@@ -289,25 +206,21 @@ final class StatusPoller implements StopSwitch.WaitListener, AutoCloseable {
         }
     }
 
-    private void reportEnd() {
+    private void reportEnd(boolean isFinished) throws InterruptedException {
         if (!exchange.needsLastStatus()) {
             return;
         }
-        run.sessions().statementCanceller().stopCancelling();
-        TransactionRunner session = jobSession;
-        try {
-            if (session != null
-                    && session.hasOpenConnection()
-                    && !run.sessions().isReconnectRequested()) {
-                exchange.writeEnd(session.connection(), isFinished);
-                return;
-            }
-        } catch (SQLException failed) {
-            // A connection whose statement has been cancelled commits nothing more.
+        run.watcher().canceller().stopCancelling();
+        if (!run.sessions().isReconnectDue()
+                && runOnJobConnection(connection -> exchange.writeEnd(connection, isFinished))) {
+            return;
         }
+        // The job has no connection, or one that commits nothing more because its statement was cancelled.
         try {
-            exchange.writeEnd(openOwnConnection(), isFinished);
-        } catch (SQLException unreachable) {
+            run.watcher()
+                    .runOnce((side, _) -> exchange.writeEnd(prepare(side), isFinished))
+                    .get(SideConnection.NETWORK_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException unreachable) {
             // "freno jobs" will show that the job has died.
         }
     }

@@ -2,8 +2,8 @@ package dev.freno.cli.change;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
-import dev.freno.change.StepResult;
-import dev.freno.change.TableShare;
+import dev.freno.change.count.TableShare;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.cli.change.status.ProgressPrinter;
 import dev.freno.cli.change.status.RemainingRowsEstimator;
@@ -20,6 +20,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private final RunTracker tracker;
     private final JobPacer pacer;
     private final StatusPoller status;
+    private final ServerFollower servers;
     private final JobLeftovers leftovers;
     private @Nullable BackgroundRowCounter count;
     private @Nullable RemainingRowsEstimator estimator;
@@ -31,7 +32,8 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     /** Whether the job is a delete that a person watches, and its share of the table has not been judged yet. */
     private boolean mayNeedCtrlC;
 
-    StepReporter(JobList jobs, RunContext run, JobLeftovers leftovers, StatusPoller status) {
+    StepReporter(JobList jobs, RunContext run, JobLeftovers leftovers, StatusPoller status, ServerFollower servers) {
+        this.servers = servers;
         this.status = status;
         this.leftovers = leftovers;
         this.jobs = jobs;
@@ -85,14 +87,14 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
 
     private void onChunkDone(ChangeJob job, ChangeSettings change, StepResult.ChunkDone done)
             throws SQLException, InterruptedException {
-        run.sessions().onChunkSucceeded();
+
         tracker.onChunkCommitted(done, job.describeTouchedKeys());
         if (!change.timing().vacuums()) {
             run.warnAboutTableBloat();
         }
         if (done.isLast()) {
             if (done.changed() == 0) {
-                run.sessions().rowSecurityHint(change.table()).ifPresent(view::printLine);
+                run.database().rowSecurityHint(change.table()).ifPresent(view::printLine);
             }
             close();
             return;
@@ -103,13 +105,13 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
         if (needsCount) {
             needsCount = false;
             BackgroundRowCounter started =
-                    new BackgroundRowCounter(job, tracker, run.sessions().statementCanceller(), needsShare);
+                    new BackgroundRowCounter(job, tracker, run.watcher().canceller(), needsShare);
             count = started;
             run.throttler().endTurn();
             started.start();
             pacer.awaitRowCount(job, started);
             if (mayNeedCtrlC) {
-                run.stop().runInterruptibly(() -> started.awaitEnd(BackgroundRowCounter.COUNT_WAIT_BEFORE_DELETE));
+                started.awaitEnd(run.waits(), BackgroundRowCounter.COUNT_WAIT_BEFORE_DELETE);
             }
         }
         if (count != null) {
@@ -122,24 +124,24 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     public void pauseBeforeRetry(SqlFailure failure, Duration pause, boolean isWarningDue)
             throws SQLException, InterruptedException {
         run.throttler().endTurn();
-        run.sessions().onChunkFailed(failure);
+
         if (failure.isLockTimeout()) {
             tracker.onLockTimeout(run.sessions().lockTimeout().plus(pause));
         }
-        run.stop().runInterruptibly(() -> {
-            if (isWarningDue) {
-                // PostgreSQL adds lines on the place of the error in freno's own SQL.
-                view.printLine("retrying a chunk: "
-                        + failure.message().lines().findFirst().orElse(""));
-            }
-            Thread.sleep(pause);
-        });
+        run.stop().throwIfStopRequested();
+        if (isWarningDue) {
+            // PostgreSQL adds lines on the place of the error in freno's own SQL.
+            view.printLine(
+                    "retrying a chunk: " + failure.message().lines().findFirst().orElse(""));
+        }
+        run.waits().sleep(pause);
     }
 
     @Override
     public void awaitPermission(Duration lastChunkTime) throws SQLException, InterruptedException {
         pacer.awaitNextChunk();
-        run.stop().runInterruptibly(() -> run.throttler().awaitPermission(lastChunkTime));
+        servers.review();
+        run.awaitPermission(lastChunkTime);
     }
 
     /** Cancels the current job's row count if that query is still running. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * because the address may soon lead to the new primary, and is stopped after a minute. If the address leads to another
  * primary, the job must reconnect, because its open session may still be on the former one.
  *
- * <p>One thread calls {@link #review}; any thread may call {@link #isHolding}.
+ * <p>One thread at a time calls {@link #review}; any thread may call {@link #isHolding}.
  */
 final class SwitchoverGuard {
     private static final Duration MAX_HOLD = Duration.ofMinutes(1);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the replication lag for {@code freno change}, with a freno node that runs inside the command's process.
- * Thread-safe, except that only one thread may call {@link #reviewServers}.
+ * Thread-safe, except that only one thread at a time may call {@link #reviewServers}.
  */
 final class WatchedDatabase implements AutoCloseable {
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(5);

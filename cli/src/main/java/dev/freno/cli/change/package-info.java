@@ -1,6 +1,6 @@
 /**
- * {@code freno change}: a large delete or update as one command. The client's engine changes the rows, and this package
- * runs it, stops it and reports on it.
+ * {@code freno change}: a large delete or update as one command. This package turns the flags into jobs of the engine, waits
+ * between their steps, and prints. All SQL is in the engine.
  *
  * <p>For {@code freno change "DELETE FROM orders WHERE created < '2021-01-01'" --until 06:00}:
  *
@@ -8,10 +8,9 @@
  *   <li>{@code ChangeRun} logs in, and starts {@code WatchedDatabase}, a node in this process that watches the replicas.
  *   <li>{@code JobList} checks all statements, and makes a job of each.
  *   <li>The engine's {@code ChangeRunner} runs the jobs chunk by chunk, and {@code StepReporter} waits for the node's
- *       permission between chunks. Meanwhile,
- *       {@code BackgroundRowCounter} counts the matching rows, and {@code ProgressPrinter} shows the progress.
- *   <li>At 06:00, {@code RunMonitor} sets the {@code StopSwitch}. That ends a wait at once, and {@code
- *       StatementCanceller} ends a slow statement on the server.
+ *       permission between chunks. Meanwhile, {@code BackgroundRowCounter} counts the matching rows.
+ *   <li>At 06:00, the {@code StopSwitch} is set. {@code JobWaits} then ends a wait, and the engine's {@code Watcher} ends a
+ *       slow statement on the server.
  *   <li>{@code ProgressPrinter} prints the rows of each table, and what the same command would do next.
  * </ol>
  */

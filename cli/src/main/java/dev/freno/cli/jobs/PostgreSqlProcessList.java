@@ -1,6 +1,7 @@
 package dev.freno.cli.jobs;
 
 import dev.freno.change.checkpoint.JobRegistry;
+import dev.freno.change.session.PostgreSqlSession;
 import dev.freno.change.sql.Sql;
 import dev.freno.cli.change.JobIdentity;
 import java.sql.Connection;
@@ -12,7 +13,7 @@ import java.util.Map;
 record PostgreSqlProcessList(Connection connection) implements ProcessList {
     private static final String HOLDS_LOCK =
             "pid IN (SELECT pid FROM pg_catalog.pg_locks WHERE locktype = 'advisory' AND classid = objid"
-                    + " AND objid = " + JobIdentity.OWN_BACKEND_LOCK + ")";
+                    + " AND objid = " + PostgreSqlSession.OWN_BACKEND_LOCK + ")";
 
     /**
      * A job with an id uses its session several times a second. One that has been idle for longer belongs to a pooler, which

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.freno.change.session.DatabaseSession;
+import dev.freno.change.session.GaveWayException;
 import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.session.JobSessions;
+import dev.freno.change.session.PostgreSqlSessionKind;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.watch.Watcher;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.PrimaryCheck;
@@ -18,6 +23,7 @@ import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.Program;
 import dev.freno.lab.TestClusterConfig;
+import dev.freno.server.net.PostgresSessions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +36,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,10 +116,10 @@ class DatabaseIT {
             Database database = job("127.0.0.1:" + port, "");
             Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
             assertThat(pooler.isAlive()).isTrue();
-            try (Connection session = database.connect()) {
+            try (JobSessions sessions = WatchedSessions.withoutWatcher(database);
+                    Connection session = sessions.open()) {
                 session.setAutoCommit(false);
-                new JobSessions(database, ServerRolesIT.PACE, warning -> {})
-                        .prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
+                sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
                 assertThat(Sql.queryString(session, LIMITS)).isEqualTo("500ms 1500ms 10s");
                 session.commit();
                 try (Connection other = database.connect()) {
@@ -132,7 +137,7 @@ class DatabaseIT {
         int port = FreePorts.allocate();
         Database database = job("127.0.0.1:" + port, "");
         try (ChildProcess _ = startPooler(port, 1);
-                JobSessions sessions = new JobSessions(database, ServerRolesIT.PACE, warning -> {})) {
+                JobSessions sessions = WatchedSessions.withoutWatcher(database)) {
             Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
             try (Connection session = sessions.open()) {
                 String named = "select count(*) from pg_stat_activity where application_name <> '' and pid = "
@@ -157,12 +162,12 @@ class DatabaseIT {
         Database database = job("127.0.0.1:" + port, "");
         List<String> warnings = new CopyOnWriteArrayList<>();
         try (ChildProcess pooler = startPooler(port, 2);
-                JobSessions sessions = new JobSessions(database, ServerRolesIT.PACE, warnings::add)) {
+                WatchedSessions run = WatchedSessions.start(database, warnings::add)) {
             Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
-            try (Connection session = sessions.open()) {
+            try (Connection session = run.sessions().open()) {
                 session.setAutoCommit(false);
-                sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.SEARCH);
-                sessions.statementCanceller().startCancelling(Duration.ZERO);
+                run.sessions().prepareTransaction(session, JobConnectionFactory.TransactionPurpose.SEARCH);
+                run.watcher().canceller().startCancelling(Duration.ZERO);
                 assertThatExceptionOfType(SQLException.class)
                         .isThrownBy(() -> Sql.queryString(session, "SELECT pg_sleep(600)"))
                         .withMessageContaining("due to user request");
@@ -182,10 +187,10 @@ class DatabaseIT {
         int port = FreePorts.allocate();
         Database database = job("127.0.0.1:" + port, "");
         try (ChildProcess pooler = startPooler(port, 2);
-                JobSessions sessions = new JobSessions(database, ServerRolesIT.PACE, warning -> {})) {
+                WatchedSessions run = WatchedSessions.start(database, warning -> {})) {
             Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
             assertThat(pooler.isAlive()).isTrue();
-            try (Connection session = sessions.open();
+            try (Connection session = run.sessions().open();
                     Connection migration = job(lab.primary().address(), "").connect()) {
                 Sql.execute(session, "CREATE TABLE migrated AS SELECT 1 AS id");
                 FutureTask<String> query =
@@ -217,10 +222,10 @@ class DatabaseIT {
         String reserved = "select count(*) from pg_stat_activity where usename = 'job' and backend_xmin is null"
                 + " and state = 'idle in transaction' and state_change < clock_timestamp() - interval '50 ms'";
         try (ChildProcess pooler = startPooler(port, 2);
-                JobSessions sessions = new JobSessions(database, ServerRolesIT.PACE, warning -> {})) {
+                WatchedSessions run = WatchedSessions.start(database, warning -> {})) {
             Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
             assertThat(pooler.isAlive()).isTrue();
-            try (Connection session = sessions.open()) {
+            try (Connection session = run.sessions().open()) {
                 Thread.ofVirtual().start(new FutureTask<>(() -> Sql.queryString(session, "SELECT pg_sleep(60)")));
                 Eventually.eventually(
                         "a connection is reserved",
@@ -249,15 +254,13 @@ class DatabaseIT {
     void onlyAWaiterThatHoldsUpTheApplicationCountsAsAMigration(String mode, boolean isMigration) throws Exception {
         Database database = job(lab.primary().address(), "");
         try (Connection waiter = database.connect();
-                Connection holder = database.connect();
+                JobSessions sessions = WatchedSessions.withoutWatcher(database);
+                Connection holder = sessions.open();
                 Connection watcher = database.connect()) {
             Sql.execute(holder, "CREATE TABLE IF NOT EXISTS wanted ()");
             holder.setAutoCommit(false);
             Sql.execute(holder, "LOCK wanted");
-            ServerSession.PostgreSql backend = ServerSession.PostgreSql.byPid(
-                    Sql.queryRows(holder, "SELECT " + ServerSession.PostgreSql.IDENTITY)
-                            .getFirst(),
-                    "backend_start");
+
             waiter.setAutoCommit(false);
             FutureTask<?> lock = new FutureTask<>(() -> Sql.execute(waiter, "LOCK wanted IN " + mode + " MODE"));
             Thread.ofVirtual().start(lock);
@@ -266,7 +269,8 @@ class DatabaseIT {
                     Duration.ofSeconds(60),
                     () -> lab.primary().queryLong("select count(*) from pg_locks where not granted") == 1);
 
-            assertThat(backend.blocksTableLock(watcher)).isEqualTo(isMigration);
+            assertThat(sessions.kind().findBlockersOfMigrations(watcher, sessions.findOpenTransactions()))
+                    .hasSize(isMigration ? 1 : 0);
             holder.rollback();
             lock.get();
         }
@@ -277,36 +281,60 @@ class DatabaseIT {
     void idleWatcherDisconnectsAsSoonAsTheJobNeedsAConnection() throws SQLException {
         Database database = job(lab.primary().address(), "?application_name=watcher");
         String connected = "select count(*) from pg_stat_activity where application_name = 'watcher'";
-        CancellableSession session =
-                CancellableSession.of(job(lab.primary().address(), "").connect(), true);
-        AtomicInteger loginAttempts = new AtomicInteger();
-        AtomicInteger idlePollsWhileConnected = new AtomicInteger();
-        Supplier<List<CancellableSession.OpenTransaction>> transactions = () -> {
-            CancellableSession.OpenTransaction open = session.openTransaction();
-            if (open == null && lab.primary().queryLong(connected) > 0) {
-                idlePollsWhileConnected.incrementAndGet();
-            }
-            return open == null ? List.of() : List.of(open);
-        };
-        try (Connection connection = session.proxyConnection();
-                TableLockWatcher _ =
-                        new TableLockWatcher(database, transactions, loginAttempts::get, Duration.ZERO, _ -> {})) {
-            connection.setAutoCommit(false);
-            Sql.queryString(connection, "SELECT 1");
-            Eventually.eventually("the watcher connects", () -> lab.primary().queryLong(connected) == 1);
-            loginAttempts.incrementAndGet();
-            connection.rollback();
-            Eventually.eventually("the watcher disconnects", () -> lab.primary().queryLong(connected) == 0);
+        AtomicLong clock = new AtomicLong();
+        try (JobSessions sessions = JobDatabase.of(database).createSessions(ServerRolesIT.PACE, clock::get);
+                Watcher watcher = new Watcher(sessions, Duration.ZERO, clock::get, _ -> {});
+                Connection session = sessions.open()) {
+            session.setAutoCommit(false);
+            Sql.queryString(session, "SELECT 1");
+            watcher.tick();
+            assertThat(lab.primary().queryLong(connected))
+                    .as("during a short transaction")
+                    .isEqualTo(1);
+            clock.addAndGet(Duration.ofSeconds(1).toNanos());
+            watcher.tick();
+            session.rollback();
+            watcher.tick();
+            assertThat(lab.primary().queryLong(connected))
+                    .as("after a long transaction")
+                    .isEqualTo(2);
+
+            sessions.open().close();
+            watcher.tick();
+            Eventually.eventually("the watcher disconnects", () -> lab.primary().queryLong(connected) == 1);
         }
-        assertThat(idlePollsWhileConnected).hasValueLessThan(TableLockWatcher.IDLE_POLLS);
+    }
+
+    @Test
+    void statementThatCannotBeCancelledLosesItsConnectionAfterTenSeconds() throws SQLException {
+        AtomicLong clock = new AtomicLong();
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        try (JobSessions sessions = JobDatabase.of(job(lab.primary().address(), ""))
+                        .createSessions(ServerRolesIT.PACE, clock::get);
+                Watcher watcher = new Watcher(sessions, Duration.ZERO, clock::get, warnings::add);
+                Connection session = sessions.open()) {
+            lab.primary().execute("alter role job connection limit 1");
+            session.setAutoCommit(false);
+            Sql.queryString(session, "SELECT 1");
+            watcher.canceller().startCancelling(Duration.ZERO);
+            watcher.tick();
+            assertThat(warnings).isEmpty();
+
+            clock.addAndGet(Duration.ofSeconds(11).toNanos());
+            watcher.tick();
+            assertThat(warnings).singleElement().asString().contains("could not cancel a statement");
+            assertThatExceptionOfType(SQLException.class).isThrownBy(session::commit);
+        } finally {
+            lab.primary().execute("alter role job connection limit -1");
+        }
     }
 
     /** A deferred trigger keeps the commit waiting for a lock until the cancellation has been tried. */
     @Test
     void cancellationDoesNotInterruptACommit() throws Exception {
         Database database = job(lab.primary().address(), "");
-        CancellableSession session = CancellableSession.of(database.connect(), true);
-        try (Connection writer = session.proxyConnection();
+        try (JobSessions sessions = WatchedSessions.withoutWatcher(database);
+                DatabaseSession writer = sessions.open();
                 Connection other = database.connect()) {
             Sql.execute(other, "create table slow_commit (id int)");
             Sql.execute(
@@ -330,8 +358,8 @@ class DatabaseIT {
                     Duration.ofSeconds(60),
                     () -> lab.primary().queryLong("select count(*) from pg_locks where not granted") == 1);
 
-            session.cancel(other);
-            assertThat(session.abortConnection()).isFalse();
+            writer.cancel(other);
+            assertThat(writer.abortConnection()).isFalse();
 
             Sql.queryString(other, "select pg_advisory_unlock(1)");
             assertThat(commit.get()).isTrue();
@@ -450,7 +478,9 @@ class DatabaseIT {
         Database database = job(lab.primary().address(), "");
         try (Connection other = database.connect();
                 Connection session = database.connect()) {
-            assertThat(RunMonitor.describeSyncStandbyWait(other)).isEmpty();
+            assertThat(new PostgreSqlSessionKind("", PostgresSessions::directConnectionCondition)
+                            .describeWaitingCommit(other))
+                    .isEmpty();
             lab.primary().alterSystemSetting("synchronous_standby_names", "missing");
             // Commits wait for the missing standby only once the server has applied the setting, which takes a moment.
             AtomicBoolean isOver = new AtomicBoolean();
@@ -478,7 +508,8 @@ class DatabaseIT {
 
     private static String reason(Connection other) {
         try {
-            return RunMonitor.describeSyncStandbyWait(other);
+            return new PostgreSqlSessionKind("", PostgresSessions::directConnectionCondition)
+                    .describeWaitingCommit(other);
         } catch (SQLException lost) {
             throw new IllegalStateException(lost);
         }

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.session.JobSessions;
+import dev.freno.change.session.WorkSignal;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
-import dev.freno.cli.change.pace.WorkSignal;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.PrimaryCheck;
@@ -246,8 +247,8 @@ class ServerRolesIT {
     @Test
     void reconnectFailsOnlyTheNextChunk() throws SQLException {
         Database job = database("job:secret", lab.primary());
-        try (Connection session = job.connect();
-                JobSessions sessions = new JobSessions(job, PACE, warning -> {})) {
+        try (JobSessions sessions = WatchedSessions.withoutWatcher(job);
+                Connection session = sessions.open()) {
             sessions.reconnectBeforeNextChunk();
             sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.SEARCH);
             assertThatExceptionOfType(SQLException.class)
@@ -261,7 +262,7 @@ class ServerRolesIT {
     /** Regression: the count logged in between the kill and the job's next statement, and the job continued. */
     @Test
     void killIsNoticedAlthoughAnotherSessionOfTheJobHasLoggedInSince() throws SQLException {
-        try (JobSessions sessions = new JobSessions(database("job:secret", lab.primary()), PACE, warning -> {});
+        try (JobSessions sessions = WatchedSessions.withoutWatcher(database("job:secret", lab.primary()));
                 Connection killed = sessions.open()) {
             lab.primary().execute("kill " + Sql.queryString(killed, "select connection_id()"));
             sessions.open().close();
@@ -277,7 +278,7 @@ class ServerRolesIT {
     @Test
     void killOfTheIdleSessionBeforeAJobIsNoticed() throws SQLException {
         Database job = database("job:secret", lab.primary());
-        try (JobSessions sessions = new JobSessions(job, PACE, warning -> {});
+        try (JobSessions sessions = WatchedSessions.withoutWatcher(job);
                 Connection killed = job.connect()) {
             sessions.adopt(killed);
             lab.primary().execute("kill " + Sql.queryString(killed, "select connection_id()"));
@@ -318,15 +319,15 @@ class ServerRolesIT {
     @Test
     void sessionTimeoutsAreSetAgainOnlyWhenTheyChange() throws SQLException {
         Database job = database("job:secret", lab.primary());
-        try (Connection session = job.connect();
-                JobSessions sessions = new JobSessions(job, PACE, warning -> {})) {
+        try (JobSessions sessions = WatchedSessions.withoutWatcher(job);
+                Connection session = sessions.open()) {
             session.setAutoCommit(false);
             sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
             assertThat(Sql.queryString(session, "SELECT @@max_statement_time")).isEqualTo("2.000000");
             Sql.execute(session, "SET max_statement_time = 7");
             sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
             assertThat(Sql.queryString(session, "SELECT @@max_statement_time")).isEqualTo("7.000000");
-            sessions.onChunkFailed(SqlFailure.of(new SQLException("too slow", "70100")));
+            sessions.allowMoreTime();
             sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
             assertThat(Sql.queryString(session, "SELECT @@max_statement_time")).isEqualTo("3.000000");
         }
@@ -338,9 +339,9 @@ class ServerRolesIT {
         String kills = "select variable_value from information_schema.global_status where variable_name = 'COM_KILL'";
         long killsBefore = lab.primary().queryLong(kills);
         try (RenumberingProxy proxy = new RenumberingProxy(lab.primary().port());
-                JobSessions sessions = new JobSessions(root(lab, "127.0.0.1:" + proxy.port()), PACE, warning -> {});
-                Connection session = sessions.open()) {
-            sessions.statementCanceller().startCancelling(Duration.ZERO);
+                WatchedSessions run = WatchedSessions.start(root(lab, "127.0.0.1:" + proxy.port()), warning -> {});
+                Connection session = run.sessions().open()) {
+            run.watcher().canceller().startCancelling(Duration.ZERO);
             assertThatExceptionOfType(SQLException.class).isThrownBy(() -> Sql.execute(session, "SELECT SLEEP(60)"));
         }
         assertThat(lab.primary().queryLong(kills)).isEqualTo(killsBefore);
@@ -365,7 +366,7 @@ class ServerRolesIT {
     @Test
     void unrelatedKillDuringAnOutageDoesNotStopTheJob() throws SQLException {
         try (FaultProxy proxy = FaultProxy.startForPort(lab.primary().port());
-                JobSessions sessions = new JobSessions(root(lab, "127.0.0.1:" + proxy.port()), PACE, warning -> {});
+                JobSessions sessions = WatchedSessions.withoutWatcher(root(lab, "127.0.0.1:" + proxy.port()));
                 Connection lost = sessions.open();
                 Connection unrelated = root(lab.primary()).connect()) {
             proxy.closeAndRefuseConnections();
@@ -383,7 +384,7 @@ class ServerRolesIT {
     /** Regression: a job counted the sessions of other jobs as the application's load. */
     @Test
     void accountWithoutProcessSeesWhetherTheJobOfAnotherAccountWorks() throws SQLException {
-        try (JobSessions otherJob = new JobSessions(root(lab.primary()), PACE, warning -> {});
+        try (JobSessions otherJob = WatchedSessions.withoutWatcher(root(lab.primary()));
                 Connection own = database("job:secret", lab.primary()).connect()) {
             WorkSignal signal = new WorkSignal(own);
             signal.showWorking();

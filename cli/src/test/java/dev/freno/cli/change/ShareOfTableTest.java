@@ -2,7 +2,7 @@ package dev.freno.cli.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.TableShare;
+import dev.freno.change.count.TableShare;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.freno.cli.change.status.StopCause;
-import java.util.concurrent.CountDownLatch;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class StopSwitchTest {
     private final StopSwitch stop = new StopSwitch();
+    private final JobWaits waits = new JobWaits(stop);
 
     /** An interrupt would close a Unix socket in the middle of a commit. */
     @Test
@@ -16,24 +17,26 @@ class StopSwitchTest {
         stop.requestStop(StopCause.DEADLINE);
         stop.requestStop(StopCause.SIGNAL);
         assertThat(Thread.currentThread().isInterrupted()).isFalse();
-        assertThatExceptionOfType(InterruptedException.class)
-                .isThrownBy(() -> stop.runInterruptibly(new CountDownLatch(1)::await));
+        assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> waits.sleep(Duration.ofDays(1)));
         assertThat(stop.stopCause()).isEqualTo(StopCause.DEADLINE);
     }
 
     @Test
-    void stopRequestEndsTheCurrentWait() {
-        assertThatExceptionOfType(InterruptedException.class)
-                .isThrownBy(() -> stop.runInterruptibly(() -> {
-                    Thread.ofVirtual().start(() -> stop.requestStop(StopCause.SIGNAL));
-                    new CountDownLatch(1).await();
-                }));
+    void stopRequestThatAChoreFindsEndsTheCurrentWaitWithoutAnInterrupt() {
+        waits.setChores(new JobWaits.Chores() {
+            @Override
+            public void duringWait() {
+                stop.requestStop(StopCause.STOP_REQUEST);
+            }
+        });
+        assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> waits.sleep(Duration.ofDays(1)));
+        assertThat(Thread.currentThread().isInterrupted()).isFalse();
     }
 
     @Test
-    void stopRequestAtTheEndOfAWaitLeavesTheInterruptFlagClear() {
-        assertThatExceptionOfType(InterruptedException.class)
-                .isThrownBy(() -> stop.runInterruptibly(() -> stop.requestStop(StopCause.SIGNAL)));
-        assertThat(Thread.currentThread().isInterrupted()).isFalse();
+    void timeLimitEndsTheCurrentWait() {
+        stop.requestStopAfter(Duration.ofMillis(10));
+        assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> waits.sleep(Duration.ofDays(1)));
+        assertThat(stop.stopCause()).isEqualTo(StopCause.DEADLINE);
     }
 }

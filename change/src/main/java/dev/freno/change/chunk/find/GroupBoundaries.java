@@ -1,13 +1,13 @@
 package dev.freno.change.chunk.find;
 
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public record GroupBoundaries(TableKey key, ChangeWithWhereClause matching, List
         Condition rows =
                 key.of(matching.alias()).chunkCondition(new ChunkRows.ByKeys(keys.subList(earliest - 1, end + 1)));
         Map<RowKey, List<@Nullable String>> groups = new HashMap<>();
-        try (PreparedStatement select = Sql.prepare(
+        try (BoundStatement select = Sql.prepare(
                         connection, selectSql() + rows.sql(), rows.values().toArray());
                 ResultSet row = select.executeQuery()) {
             while (row.next()) {

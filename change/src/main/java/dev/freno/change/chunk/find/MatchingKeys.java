@@ -5,11 +5,12 @@ import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.sql.Sql;
 import java.math.BigInteger;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -82,10 +83,10 @@ public record MatchingKeys(
         long rows = 0;
         long bytes = 0;
         List<@Nullable String> lastGroup = List.of();
-        try (PreparedStatement statement = connection.prepareStatement(select)) {
+        try (BoundStatement statement = Sql.prepare(connection, select)) {
             statement.setFetchSize(FETCH_SIZE);
             try (ResultSet row = statement.executeQuery()) {
-                while (row.next()) {
+                while (statement.fetchRow(row)) {
                     String key = plan.key().readKey(row).encode();
                     bytes += key.length() + 1;
                     if (++rows > MAX_ROWS || bytes > maxBytes) {

@@ -1,19 +1,20 @@
 package dev.freno.change.chunk.keyless;
 
 import dev.freno.change.chunk.write.ChunkWriter;
+import dev.freno.change.chunk.write.ChunkWriter.Request;
 import dev.freno.change.chunk.write.MoveWriter;
 import dev.freno.change.chunk.write.StatementChunkWriter;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.plan.JobKind;
 import dev.freno.change.plan.RepeatSafety.DoneMark;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.table.ChunkRows.ByCondition;
 import dev.freno.change.table.Dialect;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -71,7 +72,7 @@ final class KeylessChunkWriter implements ChunkWriter {
         SqlTemplate update = plan.statements().get(0);
         SqlTemplate returning = update.of(update + " RETURNING (" + doneMark.pendingCondition() + ") IS TRUE");
         long changed = 0;
-        try (PreparedStatement statement = plan.key().prepareChunkStatement(connection, "", returning, chosen);
+        try (BoundStatement statement = plan.key().prepareChunkStatement(connection, "", returning, chosen);
                 ResultSet row = statement.executeQuery()) {
             for (; row.next(); changed++) {
                 if (row.getBoolean(1)) {

@@ -1,11 +1,11 @@
 package dev.freno.change.chunk.keyless;
 
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.TableKey.Column;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ record MatchingRows(String from, String alias, String where) {
                         .collect(Collectors.joining())
                 + " FROM " + from + " WHERE " + condition.sql() + " LIMIT " + limit;
         List<List<@Nullable String>> found = new ArrayList<>();
-        try (PreparedStatement statement =
+        try (BoundStatement statement =
                         Sql.prepare(connection, sql, condition.values().toArray());
                 ResultSet row = statement.executeQuery()) {
             while (row.next()) {

@@ -1,7 +1,9 @@
 package dev.freno.change.chunk.write;
 
+import dev.freno.change.chunk.write.ChunkWriter.Request;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.RepeatSafety;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
@@ -14,7 +16,6 @@ import dev.freno.change.table.Dialect;
 import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ public final class KeyConfirmingWriter implements ChunkWriter {
         Condition chunk = key.chunkCondition(rows);
         String select = "SELECT " + key.selectList() + " FROM " + key.table() + " WHERE " + chunk.sql();
         Set<RowKey> keys = new HashSet<>();
-        try (PreparedStatement statement =
+        try (BoundStatement statement =
                         Sql.prepare(connection, select, chunk.values().toArray());
                 ResultSet row = statement.executeQuery()) {
             while (row.next()) {

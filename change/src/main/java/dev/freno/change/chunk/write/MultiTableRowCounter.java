@@ -1,5 +1,6 @@
 package dev.freno.change.chunk.write;
 
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.syntax.FromItem;
 import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.SqlStatement;
@@ -10,7 +11,6 @@ import dev.freno.change.table.TableKey;
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.UniqueKeyFinder;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ final class MultiTableRowCounter {
         if (countedTables.isEmpty()) {
             return counts;
         }
-        try (PreparedStatement statement = key.prepareChunkStatement(connection, "", select, rows);
+        try (BoundStatement statement = key.prepareChunkStatement(connection, "", select, rows);
                 ResultSet row = statement.executeQuery()) {
             row.next();
             for (int i = 0; i < countedTables.size(); i++) {

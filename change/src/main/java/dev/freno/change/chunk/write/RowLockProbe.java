@@ -5,6 +5,7 @@ import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.table.ChunkRows;
@@ -12,7 +13,6 @@ import dev.freno.change.table.RowKey;
 import dev.freno.change.table.RowLocking;
 import dev.freno.change.table.TableKey;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
@@ -98,7 +98,7 @@ public final class RowLockProbe {
         String select = statementPrefix + "SELECT " + key.selectList() + " FROM " + key.table() + " WHERE "
                 + condition.sql() + " LIMIT " + Integer.MAX_VALUE + lock;
         Set<RowKey> keys = new LinkedHashSet<>();
-        try (PreparedStatement statement =
+        try (BoundStatement statement =
                         Sql.prepare(connection, select, condition.values().toArray());
                 ResultSet row = statement.executeQuery()) {
             while (row.next()) {

@@ -3,6 +3,7 @@ package dev.freno.change.chunk.write;
 import dev.freno.change.cost.ChunkSql;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.SqlFailure;
@@ -10,7 +11,6 @@ import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.RowKey;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
@@ -132,7 +132,7 @@ public final class RowSelector {
         // The explicit LIMIT overrides MySQL's sql_select_limit, which would silently truncate the result.
         String select = plan.selectKeysSql(rows.sql()) + " LIMIT " + Integer.MAX_VALUE + lock;
         List<RowKey> keys = new ArrayList<>();
-        try (PreparedStatement statement =
+        try (BoundStatement statement =
                         Sql.prepare(connection, select, rows.values().toArray());
                 ResultSet row = statement.executeQuery()) {
             while (row.next()) {

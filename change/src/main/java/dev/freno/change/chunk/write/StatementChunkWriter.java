@@ -1,7 +1,9 @@
 package dev.freno.change.chunk.write;
 
+import dev.freno.change.chunk.write.ChunkWriter.Request;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.JobKind;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.syntax.FromItem;
@@ -11,7 +13,6 @@ import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.TableRowCount;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
@@ -153,7 +154,7 @@ public final class StatementChunkWriter implements ChunkWriter {
     }
 
     private int execute(Connection connection, SqlTemplate statement, ChunkRows rows) throws SQLException {
-        try (PreparedStatement prepared = plan.key().prepareChunkStatement(connection, "", statement, rows)) {
+        try (BoundStatement prepared = plan.key().prepareChunkStatement(connection, "", statement, rows)) {
             if (!prepared.execute()) {
                 int changed = prepared.getUpdateCount();
                 if (plan.isDelete()

@@ -6,6 +6,7 @@ import dev.freno.change.catalog.Catalog;
 import dev.freno.change.catalog.Routine;
 import dev.freno.change.plan.effects.Scopes;
 import dev.freno.change.plan.effects.SqlCode;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Expression.Call;
@@ -26,7 +27,6 @@ import dev.freno.change.table.Dialect;
 import dev.freno.change.table.UniqueKeyFinder;
 import java.math.BigDecimal;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
@@ -359,7 +359,7 @@ final class AdditiveUpsertCheck {
         String query = sql.of((with.isEmpty() ? "" : (isRecursive ? "WITH RECURSIVE " : "WITH ") + with + " ")
                         + "SELECT " + value + " FROM " + from + " LIMIT 0")
                 .replacePlaceholders(alias -> "FALSE");
-        try (PreparedStatement statement = connection.prepareStatement(query);
+        try (BoundStatement statement = Sql.prepare(connection, query);
                 ResultSet empty = statement.executeQuery()) {
             ResultSetMetaData type = empty.getMetaData();
             // PostgreSQL's numeric without a precision has any number of decimal places.

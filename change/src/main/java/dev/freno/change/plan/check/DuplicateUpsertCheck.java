@@ -2,6 +2,7 @@ package dev.freno.change.plan.check;
 
 import dev.freno.change.catalog.Catalog;
 import dev.freno.change.plan.effects.ExpressionEffects;
+import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
@@ -18,7 +19,6 @@ import dev.freno.change.syntax.With;
 import dev.freno.change.table.Dialect;
 import dev.freno.change.table.UniqueKeyFinder;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -137,7 +137,7 @@ final class DuplicateUpsertCheck {
     }
 
     private static int countColumns(Connection connection, String rows) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement("SELECT * FROM " + rows + " LIMIT 0");
+        try (BoundStatement statement = Sql.prepare(connection, "SELECT * FROM " + rows + " LIMIT 0");
                 ResultSet empty = statement.executeQuery()) {
             return empty.getMetaData().getColumnCount();
         }

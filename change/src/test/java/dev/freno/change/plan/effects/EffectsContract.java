@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.change.ChangeJob;
-import dev.freno.change.StepResult;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.planner.JobPlanner;
+import dev.freno.change.run.JobOptions;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.script.Script;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.sql.RefusedException;
@@ -127,8 +128,7 @@ abstract class EffectsContract {
     }
 
     void run(ChangeTask task, boolean childrenFirst, JobConnectionFactory sessions) throws SQLException {
-        ChangeJob.Options options =
-                new ChangeJob.Options(null, null, Duration.ofSeconds(30), CHUNK_ROWS, childrenFirst);
+        JobOptions options = new JobOptions(null, null, Duration.ofSeconds(30), CHUNK_ROWS, childrenFirst);
         try (ChangeJob job = new ChangeJob(task, options, sessions, notices::add)) {
             while (true) {
                 StepResult step = job.runNextStep();

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.change.ChangeJob;
-import dev.freno.change.StepResult;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.planner.JobPlanner;
+import dev.freno.change.run.JobOptions;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.table.Dialect;
 import dev.freno.change.task.ChangeTask;
@@ -42,8 +43,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
     }
 
     private void runAllowingTriggers(ChangeTask task) {
-        ChangeJob.Options options =
-                new ChangeJob.Options(null, null, Duration.ofSeconds(30), 1_000, new JobFlags(false, true));
+        JobOptions options = new JobOptions(null, null, Duration.ofSeconds(30), 1_000, new JobFlags(false, true));
         try (ChangeJob job = new ChangeJob(task, options, this::connect, notices::add)) {
             for (StepResult step = job.runNextStep();
                     !(step instanceof StepResult.ChunkDone done && done.isLast());

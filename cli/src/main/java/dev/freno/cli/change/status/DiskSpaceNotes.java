@@ -2,6 +2,7 @@ package dev.freno.cli.change.status;
 
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
+import dev.freno.change.upkeep.Upkeep;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,17 +22,14 @@ public final class DiskSpaceNotes {
     }
 
     /** Returns the note for a run that has deleted many rows. */
-    static Optional<String> afterDelete(RowTotals rows, boolean isPostgres) {
+    static Optional<String> afterDelete(RowTotals rows, Upkeep upkeep) {
         List<String> tables = findTablesWithManyRows(rows, Action.DELETED);
         if (tables.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                "Note: the files of " + String.join(", ", tables)
-                        + " do not shrink by themselves, but new rows reuse the space. "
-                        + (isPostgres
-                                ? "pg_repack returns the space to the disk; so does VACUUM FULL, which blocks all use of the table."
-                                : "OPTIMIZE TABLE returns the space to the disk, but rebuilds the table and delays the replicas."));
+        return Optional.of("Note: the files of " + String.join(", ", tables)
+                + " do not shrink by themselves, but new rows reuse the space. "
+                + upkeep.adviceOnShrinking());
     }
 
     private static List<String> findTablesWithManyRows(RowTotals rows, Action action) {

@@ -1,6 +1,6 @@
 package dev.freno.cli.change.status;
 
-import dev.freno.change.StepResult;
+import dev.freno.change.run.StepResult;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,7 @@
 package dev.freno.cli.change.status;
 
-import dev.freno.change.StepResult;
+import dev.freno.change.run.StepResult;
+import dev.freno.change.upkeep.Upkeep;
 import dev.freno.cli.terminal.DisplayFormat;
 import java.time.Duration;
 import java.util.HashSet;
@@ -100,8 +101,8 @@ public final class ProgressPrinter {
     }
 
     /** Prints that the files do not shrink if the finished jobs have deleted many rows. */
-    public void printNoteOnFreedSpace(RunStatus status, boolean isPostgres) {
-        DiskSpaceNotes.afterDelete(status.rowsOfAllRuns(), isPostgres).ifPresent(this::printLine);
+    public void printNoteOnFreedSpace(RunStatus status, Upkeep upkeep) {
+        DiskSpaceNotes.afterDelete(status.rowsOfAllRuns(), upkeep).ifPresent(this::printLine);
     }
 
     synchronized void refreshProgress(RunStatus status) {

@@ -1,6 +1,6 @@
 package dev.freno.cli.change.status;
 
-import dev.freno.change.StepResult;
+import dev.freno.change.run.StepResult;
 import dev.freno.client.Answer;
 import dev.freno.client.ThrottleListener;
 import java.time.Duration;

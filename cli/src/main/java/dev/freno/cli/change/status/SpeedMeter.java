@@ -1,6 +1,6 @@
 package dev.freno.cli.change.status;
 
-import dev.freno.change.StepResult;
+import dev.freno.change.run.StepResult;
 import java.time.Duration;
 
 /** Measures the speed of one job, and estimates its end. Not thread-safe. */

@@ -2,7 +2,7 @@ package dev.freno.cli.change.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.StepResult;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
 import dev.freno.cli.GeneratedPage;

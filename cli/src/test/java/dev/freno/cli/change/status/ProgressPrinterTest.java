@@ -2,10 +2,11 @@ package dev.freno.cli.change.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.change.StepResult;
 import dev.freno.change.checkpoint.JobStatus;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.table.TableRowCount;
 import dev.freno.change.table.TableRowCount.Action;
+import dev.freno.change.upkeep.MySqlUpkeep;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.terminal.WindowSize;
 import dev.freno.client.Answer;
@@ -418,10 +419,10 @@ class ProgressPrinterTest {
     void onlyALargeDeleteGetsTheNoteThatFilesDoNotShrink() {
         begin();
         progressed(20, false);
-        printer.printNoteOnFreedSpace(tracker.status(), false);
+        printer.printNoteOnFreedSpace(tracker.status(), new MySqlUpkeep());
         assertThat(printedText()).isEmpty();
         progressed(DiskSpaceNotes.MANY_ROWS, true);
-        printer.printNoteOnFreedSpace(tracker.status(), false);
+        printer.printNoteOnFreedSpace(tracker.status(), new MySqlUpkeep());
         assertThat(printedText()).contains("the files of orders do not shrink by themselves", "OPTIMIZE TABLE");
     }
 

@@ -3,8 +3,9 @@ package dev.freno.client.jdbc;
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
 import dev.freno.change.RowRateLimit;
-import dev.freno.change.StepResult;
 import dev.freno.change.dryrun.DryRunResult;
+import dev.freno.change.run.JobOptions;
+import dev.freno.change.run.StepResult;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.task.ChangeTask;
 import dev.freno.change.task.JobFlags;
@@ -187,7 +188,7 @@ public final class ChunkedJob {
         }
         return new ChangeJob(
                 new ChangeTask.Statements(table, List.of(statements)),
-                new ChangeJob.Options(name, null, chunkTime, fixedChunkRows, new JobFlags(false, allowsTriggers)),
+                new JobOptions(name, null, chunkTime, fixedChunkRows, new JobFlags(false, allowsTriggers)),
                 connections::open,
                 notice -> LOG.log(Level.WARNING, "{0}: {1}", job, notice));
     }

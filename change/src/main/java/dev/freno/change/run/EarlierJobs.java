@@ -1,0 +1,26 @@
+package dev.freno.change.run;
+
+import dev.freno.change.session.TransactionRunner;
+import java.sql.SQLException;
+import java.util.List;
+
+/** The finished jobs of the same command, whose results a later job relies on. Not thread-safe. */
+public final class EarlierJobs {
+    private List<FinishedJob> jobs = List.of();
+
+    /** Sets the list, to which the caller adds the current job when it has finished, too. */
+    public void follow(List<FinishedJob> finishedJobs) {
+        jobs = finishedJobs;
+    }
+
+    /**
+     * Confirms that the server still has the results of the earlier jobs. The last of them is enough while the connection
+     * lasts, because a replica applies the transactions in their order.
+     */
+    public void confirm(TransactionRunner transactions, boolean hasReconnected) throws SQLException {
+        int first = hasReconnected ? 0 : Math.max(0, jobs.size() - 1);
+        for (FinishedJob job : jobs.subList(first, jobs.size())) {
+            job.confirm(transactions);
+        }
+    }
+}

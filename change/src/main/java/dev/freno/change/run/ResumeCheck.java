@@ -1,0 +1,258 @@
+package dev.freno.change.run;
+
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.TableId;
+import dev.freno.change.checkpoint.Checkpoint;
+import dev.freno.change.checkpoint.CheckpointStore;
+import dev.freno.change.checkpoint.CheckpointStore.SavedCheckpoint;
+import dev.freno.change.checkpoint.JobPosition;
+import dev.freno.change.checkpoint.KeyListMetadata;
+import dev.freno.change.chunk.TableReloadDetector;
+import dev.freno.change.chunk.find.KeyListChunker;
+import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.sql.JobStoppedException;
+import dev.freno.change.sql.Sql;
+import dev.freno.change.table.Dialect;
+import dev.freno.change.table.RowKey;
+import dev.freno.change.table.TableKey;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a run resumes from a saved checkpoint, starts a new job, or must be refused. */
+final class ResumeCheck {
+    private static final int CLOCK_READINGS = 10;
+
+    /**
+     * A job that has read more rows than this resumes even if it has changed none. Otherwise a job with a short
+     * {@code --run-time} might never reach the first matching row.
+     */
+    private static final long MAX_ROWS_TO_READ_AGAIN = 100_000;
+
+    private ResumeCheck() {}
+
+    /**
+     * Returns the checkpoint to resume, which may be that of a finished job; null to start a new job.
+     *
+     * @param typedNanos when the user started the command; see {@link JobOptions}
+     * @throws JobStoppedException if resuming would skip rows, and starting over would change rows twice
+     */
+    static @Nullable Checkpoint checkpointToResume(
+            Connection connection,
+            Dialect dialect,
+            ChangePlan plan,
+            @Nullable TableReloadDetector detector,
+            CheckpointStore store,
+            @Nullable SavedCheckpoint saved,
+            @Nullable Long typedNanos,
+            Consumer<String> notices)
+            throws SQLException {
+        if (saved == null) {
+            return null;
+        }
+        Checkpoint checkpoint = addMissingTableRowCounts(saved.checkpoint(), plan);
+        String problem;
+        switch (checkpoint.state()) {
+            case LISTING -> {
+                return null;
+            }
+            case FINISHED -> {
+                return checkpoint;
+            }
+            case REPORTED -> {
+                // The job is finished, and its result was printed. Start a new job only if the user started this
+                // command after that. A command that was started earlier is a concurrent run of the same job.
+                return typedNanos != null && startedAfterPreviousJobEnded(connection, dialect, checkpoint, typedNanos)
+                        ? null
+                        : checkpoint;
+            }
+            case EXPIRED -> problem = "its key list has been removed, because no run touched it for a week";
+            default -> problem = findResumeProblem(connection, dialect, plan, detector, store, saved, checkpoint);
+        }
+        if (problem.isEmpty()) {
+            // A DELETE whose condition reads data that the job changes must list the matching keys first. Release 1.1
+            // saved no such key list, so a job from that release restarts from the beginning.
+            boolean needsList =
+                    !plan.reasonToCollectKeysFirst().isEmpty() && plan.isDelete() && checkpoint.list() == null;
+            return needsList || shouldRestartFromFirstRow(connection, dialect, plan, checkpoint) ? null : checkpoint;
+        }
+        // The checkpoint is unusable, so restart from the first row if that is safe. It is safe for an idempotent job,
+        // and for a DELETE whose saved key list has expired, such as a nightly purge.
+        if (plan.repeatSafety().givesSameResult()
+                || (plan.repeatSafety().processesNoRowTwice() && checkpoint.state() == Checkpoint.State.EXPIRED)) {
+            notices.accept("The job that was stopped on " + saved.savedAt() + " starts again at the first row: "
+                    + problem + ".");
+            return null;
+        }
+        throw cannotResume(plan, saved, problem);
+    }
+
+    private static JobStoppedException cannotResume(ChangePlan plan, SavedCheckpoint saved, String problem) {
+        Checkpoint checkpoint = saved.checkpoint();
+        String at = checkpoint.position().doneTo();
+        String rest = at == null
+                        || checkpoint.list() != null
+                        || !checkpoint.postponed().isEmpty()
+                ? ""
+                : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
+                        + ") is above (" + RowKey.decode(at) + ")";
+        return new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
+                + ". Nothing was changed now. To start at the first row, give the job another name with --name" + rest);
+    }
+
+    /**
+     * Returns whether the command was started after the previous job's end was reported. The clocks of server and
+     * client may differ, so ages are compared instead of timestamps. Network latency makes the command seem older than
+     * it is, so the server's clock is read several times.
+     */
+    private static boolean startedAfterPreviousJobEnded(
+            Connection connection, Dialect dialect, Checkpoint checkpoint, long typedNanos) throws SQLException {
+        for (int i = 0; i < CLOCK_READINGS; i++) {
+            long nowMicros = Long.parseLong(Sql.queryString(connection, "SELECT " + dialect.nowMicrosExpression()));
+            long commandAge = System.nanoTime() - typedNanos;
+            if (TimeUnit.MICROSECONDS.toNanos(nowMicros - checkpoint.reportedMicros()) > commandAge) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String findResumeProblem(
+            Connection connection,
+            Dialect dialect,
+            ChangePlan plan,
+            @Nullable TableReloadDetector detector,
+            CheckpointStore store,
+            SavedCheckpoint saved,
+            Checkpoint checkpoint)
+            throws SQLException {
+        String table = plan.key().table().replace("`", "");
+        if (!hasPositionFor(connection, dialect, saved, plan)) {
+            return "it was split into chunks of " + saved.table().replace("`", "") + ", and would now be split by "
+                    + table;
+        }
+        if (checkpoint.list() != null && plan.matching() == null) {
+            return "it has a key list, which is no longer possible for its statement";
+        }
+        if (!keyColumns(checkpoint, plan).equals(keyColumns(plan))) {
+            return "the key of " + table + " is no longer " + checkpoint.keyColumns();
+        }
+        if (detector == null || hasProvablyChangedNothing(connection, dialect, plan, checkpoint)) {
+            return "";
+        }
+        // Checkpoints of release 1.2 contain no sample of rows, only the table's OID and relfilenode.
+        String identity = checkpoint.sample().identity();
+        String now = dialect.tableStorageId(connection, plan.key().table());
+        if (checkpoint.keyColumns().isEmpty() && !identity.isEmpty() && !now.isEmpty() && !identity.equals(now)) {
+            return table + " was emptied or rewritten since then";
+        }
+        KeyListMetadata list = checkpoint.list();
+        if (list != null
+                && plan.isDelete()
+                && !checkpoint.postponed().areLastRows()
+                && detector.areUpcomingKeysMissing(
+                        connection,
+                        checkpoint.sample(),
+                        KeyListChunker.readNextKeys(connection, store, list, checkpoint.position()))) {
+            return "most of the rows that it had listed are gone from " + table
+                    + ", which seems to have been emptied and loaded again";
+        }
+        return switch (detector.examineSample(connection, checkpoint.sample())) {
+            case SAME_TABLE -> "";
+            case RELOADED ->
+                "its changes are no longer in " + table + ", which seems to have been emptied and loaded again";
+            // Resuming would skip the first rows of a new load, and starting again would overwrite newer values.
+            case UNCLEAR ->
+                throw cannotResume(
+                        plan,
+                        saved,
+                        "its changes are no longer in " + table
+                                + ", which was either emptied and loaded again, or updated by others");
+        };
+    }
+
+    /**
+     * Returns whether the saved position has a meaning in the table that the plan splits. freno can choose another table of
+     * a join in a later run. A delete that also visits the rows before its position only needs a key of the same type.
+     */
+    private static boolean hasPositionFor(
+            Connection connection, Dialect dialect, SavedCheckpoint saved, ChangePlan plan) throws SQLException {
+        if (saved.table().isEmpty() || saved.table().equals(plan.key().table())) {
+            return true;
+        }
+        Catalog catalog = Catalog.of(connection, dialect);
+        TableId earlier = catalog.resolve(saved.table());
+        return earlier != null
+                && (earlier.equals(catalog.resolve(plan.key().table()))
+                        || (plan.canRestartFromFirstRow()
+                                && saved.checkpoint().list() == null
+                                && TableKey.of(connection, dialect, saved.table())
+                                        .columns()
+                                        .equals(plan.key().columns())));
+    }
+
+    /**
+     * Returns whether a stopped job has changed no row yet, and should therefore start again at the first row. Its key
+     * list can be days old, and without changed rows, a {@link TableReloadDetector} cannot notice a new load.
+     */
+    private static boolean shouldRestartFromFirstRow(
+            Connection connection, Dialect dialect, ChangePlan plan, Checkpoint checkpoint) throws SQLException {
+        boolean isWorthIt = checkpoint.list() != null
+                || (!plan.canRestartFromFirstRow() && checkpoint.position().seen() <= MAX_ROWS_TO_READ_AGAIN);
+        return isWorthIt && hasProvablyChangedNothing(connection, dialect, plan, checkpoint);
+    }
+
+    /**
+     * Returns whether a stopped job is known to have written nothing. A row count of 0 shows that only for a plain
+     * {@code DELETE} or {@code UPDATE} without triggers. The server also reports 0 for an {@code INSERT} whose trigger
+     * routes the rows to another table, and it does not count the writes of a {@code WITH} query.
+     */
+    private static boolean hasProvablyChangedNothing(
+            Connection connection, Dialect dialect, ChangePlan plan, Checkpoint checkpoint) throws SQLException {
+        JobPosition position = checkpoint.position();
+        if (position.chunks() == 0 && position.seen() == 0) {
+            return true;
+        }
+        ChangePlan.ChangeWithWhereClause matching = plan.matching();
+        if (matching == null || position.tables().stream().anyMatch(count -> count.rows() > 0)) {
+            return false;
+        }
+        Catalog.TriggerEvent event = matching.deletesRows() ? Catalog.TriggerEvent.DELETE : Catalog.TriggerEvent.UPDATE;
+        return Catalog.of(connection, dialect)
+                .triggers(plan.key().table(), event)
+                .isEmpty();
+    }
+
+    static String keyColumns(ChangePlan plan) {
+        return plan.key().columnNamesForCheckpoint();
+    }
+
+    /**
+     * Returns the plan with the key that the checkpoint's position refers to. A resumed job must keep using that key,
+     * even if the table has gained a better key since.
+     */
+    static ChangePlan planWithKeyFromCheckpoint(Connection connection, ChangePlan plan, @Nullable SavedCheckpoint saved)
+            throws SQLException {
+        if (saved == null || saved.checkpoint().state() != Checkpoint.State.RUNNING) {
+            return plan;
+        }
+        TableKey key = plan.key().findKeyWithColumns(connection, keyColumns(saved.checkpoint(), plan));
+        return plan.withKey(key);
+    }
+
+    private static String keyColumns(Checkpoint checkpoint, ChangePlan plan) {
+        return checkpoint.keyColumns().isEmpty() ? keyColumns(plan) : checkpoint.keyColumns();
+    }
+
+    /** Adds per-table row counts to a checkpoint of release 1.1 or 1.2, which counted only the first statement. */
+    private static Checkpoint addMissingTableRowCounts(Checkpoint checkpoint, ChangePlan plan) {
+        JobPosition position = checkpoint.position();
+        return position.tables().isEmpty()
+                ? checkpoint.withTableCounts(
+                        List.of(plan.initialTableRowCounts().get(0).withRowCount(position.changed())))
+                : checkpoint;
+    }
+}

@@ -1,0 +1,92 @@
+package dev.freno.cli.change;
+
+import dev.freno.client.NotPermittedException;
+import dev.freno.client.Throttler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Does all the waiting of the job's thread, in short slices. Between two slices, the thread obeys a stop request, and does
+ * chores on its idle connection, so no other thread ever needs that connection. Each method throws an {@link
+ * InterruptedException} if the run is stopped before or during the wait.
+ *
+ * <p>Only the job's thread may use this class.
+ */
+final class JobWaits {
+    private static final long SLICE_NANOS = Duration.ofMillis(50).toNanos();
+    private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE / 4);
+
+    /** What the job's thread does while it has no chunk to change. */
+    interface Chores {
+        default void beforeWait() {}
+
+        /** Is called after each slice of waiting time, which can be the sum of many short waits. */
+        default void duringWait() {}
+    }
+
+    private final StopSwitch stop;
+    private Chores chores = new Chores() {};
+    private long leftOfSliceNanos = SLICE_NANOS;
+
+    JobWaits(StopSwitch stop) {
+        this.stop = stop;
+    }
+
+    void setChores(Chores next) {
+        chores = next;
+    }
+
+    void sleep(Duration time) throws InterruptedException {
+        await(new CompletableFuture<>(), time);
+    }
+
+    /** Waits until a future is complete, but no longer than the given time. */
+    void await(Future<?> event, Duration longest) throws InterruptedException {
+        beginWait();
+        awaitInSlices(event, longest);
+    }
+
+    /** @throws NotPermittedException if the store is not configured, or the service refuses the login */
+    void awaitPermission(Throttler throttler, Duration lastChunkTime) throws InterruptedException {
+        beginWait();
+        CompletableFuture<Void> permission = throttler.permissionForCurrentThread(lastChunkTime);
+        try {
+            awaitInSlices(permission, FOREVER);
+            permission.get();
+        } catch (InterruptedException stopped) {
+            permission.cancel(true);
+            throw stopped;
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof NotPermittedException refused
+                    ? refused
+                    : new IllegalStateException("a defect of freno's client", failed);
+        }
+    }
+
+    private void beginWait() throws InterruptedException {
+        chores.beforeWait();
+        stop.throwIfStopRequested();
+    }
+
+    private void awaitInSlices(Future<?> event, Duration longest) throws InterruptedException {
+        long endNanos = System.nanoTime() + longest.toNanos();
+        while (!event.isDone() && endNanos - System.nanoTime() > 0) {
+            long startNanos = System.nanoTime();
+            try {
+                event.get(Math.min(leftOfSliceNanos, endNanos - startNanos), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException | ExecutionException ended) {
+                // The slice is over, or the caller will find the failure in its future.
+            }
+            leftOfSliceNanos -= System.nanoTime() - startNanos;
+            if (leftOfSliceNanos <= 0) {
+                leftOfSliceNanos = SLICE_NANOS;
+                chores.duringWait();
+            }
+            stop.throwIfStopRequested();
+        }
+    }
+}

@@ -52,7 +52,7 @@ class DocumentedOutputTest {
     private static final Set<String> OTHERS = Set.of(
             "README.md: $ freno change --database mysql://job@db1/shop \\", // ProgressPrinterTest
             "jobs.md: shop on db1 (PostgreSQL 17.5)", // the same
-            "jobs.md: ID      STATE                               DONE  CHANGED  BY           STATEMENT", // JobListPrinterTest
+            "jobs.md: ID      STATE                               DONE   CHANGED  LEFT     BY           STATEMENT", // JobListPrinterTest
             "pace.md: The job leaves 1 locked row of sessions for later. The lock is held by session 4711 (user anna,"
                     + " application psql, idle in transaction, transaction open for 95 s).",
             "README.md: $ curl -s localhost:9777/check/archiver/mysql/main1", // ServeDatabaseIT

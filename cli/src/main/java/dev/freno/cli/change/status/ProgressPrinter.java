@@ -6,6 +6,7 @@ import dev.freno.cli.terminal.DisplayFormat;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Prints the progress, the notes and the summary of {@code freno change}. A terminal gets a progress line that is redrawn,
@@ -105,7 +106,9 @@ public final class ProgressPrinter {
         DiskSpaceNotes.afterDelete(status.rowsOfAllRuns(), upkeep).ifPresent(this::printLine);
     }
 
-    synchronized void refreshProgress(RunStatus status) {
+    /** Reads the status under the lock, so that no thread draws an older status over a newer one. */
+    synchronized void refreshProgress(Supplier<RunStatus> currentStatus) {
+        RunStatus status = currentStatus.get();
         if (hasPrintedSummary || status.jobs().isEmpty()) {
             return;
         }

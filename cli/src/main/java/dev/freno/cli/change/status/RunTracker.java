@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Records the events of a run, and is the only source of its {@link RunStatus}. Events that deserve a line are passed on to
  * the printer.
  *
- * <p>Thread-safe: the job, its checks and its row count report from different threads.
+ * <p>Thread-safe: the job, its checks and its row count report from different threads. Nothing is printed under the
+ * lock, because {@link #status} must return even while the output is blocked, as by Ctrl-S or a full pipe.
  */
 public final class RunTracker implements ThrottleListener {
     /** The status names the cause of the job's pauses until this long after the latest pause. */
@@ -66,20 +67,23 @@ public final class RunTracker implements ThrottleListener {
     }
 
     /** Passes the current status to the progress line. Call it several times a second. */
-    public synchronized void refreshProgress() {
-        printer.refreshProgress(status());
+    public void refreshProgress() {
+        printer.refreshProgress(this::status);
     }
 
     /** Starts tracking the next job. If {@code jobTable} is empty, messages name the last table that the job changes. */
-    public synchronized void onJobStarted(String jobTable, String jobVerb, StepResult.JobReady ready) {
+    public void onJobStarted(String jobTable, String jobVerb, StepResult.JobReady ready) {
         String table = jobTable.isEmpty() && !ready.tables().isEmpty()
                 ? ready.tables().getLast().table()
                 : jobTable;
-        jobs.add(new JobProgress(table, ready, null, null, ""));
-        verb = jobVerb;
-        speedMeter = new SpeedMeter(elapsed(), endedHolds.total());
-        speed = RunStatus.Speed.UNKNOWN;
-        printer.announceJob(jobs.getLast(), verb);
+        JobProgress job = new JobProgress(table, ready, null, null, "");
+        synchronized (this) {
+            jobs.add(job);
+            verb = jobVerb;
+            speedMeter = new SpeedMeter(elapsed(), endedHolds.total());
+            speed = RunStatus.Speed.UNKNOWN;
+        }
+        printer.announceJob(job, jobVerb);
     }
 
     /**
@@ -88,12 +92,16 @@ public final class RunTracker implements ThrottleListener {
      * @param changedBeforeCount {@link JobProgress#rowsChangedInThisRun} when the count's snapshot was taken
      * @param remark a text to append to the line with the first count
      */
-    public synchronized void onRowsCounted(long remaining, long changedBeforeCount, String remark) {
-        JobProgress job = jobs.getLast();
-        if (!job.isFinished()) {
-            printer.announceCount(job, remaining, changedBeforeCount, remark, verb);
-            replaceCurrentJob(job.withCount(remaining, changedBeforeCount, false));
+    public void onRowsCounted(long remaining, long changedBeforeCount, String remark) {
+        RunStatus before;
+        synchronized (this) {
+            before = status();
+            if (!before.hasUnfinishedJob()) {
+                return;
+            }
+            replaceCurrentJob(before.currentJob().withCount(remaining, changedBeforeCount, false));
         }
+        printer.announceCount(before.currentJob(), remaining, changedBeforeCount, remark, before.verb());
     }
 
     /** Records an estimate of the rows that still match, which was made after the latest chunk. */
@@ -103,29 +111,37 @@ public final class RunTracker implements ThrottleListener {
     }
 
     /** Records a chunk, and the range of keys in which this run has changed rows, which may be empty. */
-    public synchronized void onChunkCommitted(StepResult.ChunkDone chunk, String touchedKeys) {
+    public void onChunkCommitted(StepResult.ChunkDone chunk, String touchedKeys) {
+        printer.noteRowsAboveCount(recordChunk(chunk, touchedKeys));
+        refreshProgress();
+    }
+
+    private synchronized JobProgress recordChunk(StepResult.ChunkDone chunk, String touchedKeys) {
         JobProgress job = jobs.getLast().withChunk(chunk, touchedKeys);
         replaceCurrentJob(job);
         speed = speedMeter.recordChunk(job, chunk, elapsed(), endedHolds.total());
         // A check that only refreshes the displayed lag can be refused just after the job's own check has passed.
         currentWait = null;
         lockTimeoutsInARow = 0;
-        printer.noteRowsAboveCount(job);
-        refreshProgress();
+        return job;
     }
 
     /** Records the time of a failed wait for a lock, including the pause before the next attempt. */
     public synchronized void onLockTimeout(Duration time) {
         lockTimeoutsInARow++;
-        onSlowedDown(Slowdowns.Cause.LOCKS, time);
+        recordSlowdown(Slowdowns.Cause.LOCKS, time);
     }
 
     /** Records a pause between two chunks, or a part of a long pause. */
-    public synchronized void onSlowedDown(Slowdowns.Cause cause, Duration time) {
+    public void onSlowedDown(Slowdowns.Cause cause, Duration time) {
+        printer.noteLongSlowdown(recordSlowdown(cause, time));
+    }
+
+    private synchronized Slowdowns recordSlowdown(Slowdowns.Cause cause, Duration time) {
         slowdowns = slowdowns.plus(cause, time);
         lastSlowdown = cause;
         lastSlowdownEndedMillis = clock.getAsLong();
-        printer.noteLongSlowdown(slowdowns);
+        return slowdowns;
     }
 
     @Override
@@ -142,7 +158,7 @@ public final class RunTracker implements ThrottleListener {
     public synchronized void waited(Duration time, Answer why) {
         if (why.isWritable()) {
             slowdowns = slowdowns.withNearLimit(WaitReasons.describeNearLimit(why));
-            onSlowedDown(Slowdowns.Cause.NEAR_LIMIT, time);
+            recordSlowdown(Slowdowns.Cause.NEAR_LIMIT, time);
         } else {
             Holds holds = holdsOfCurrentWait();
             // The first check can be a long poll, so the wait began before the first refusal arrived.

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -516,5 +518,26 @@ class ProgressPrinterTest {
     void shareOfAResumedJobIsUnknownUntilItsRowsAreCounted() {
         tracker.onJobStarted("orders", "deleted", ready("", "", 1_000, 1_000, false));
         assertThat(storedStatus().percent()).isNegative();
+    }
+
+    /** A job whose pipe is full must still report its status, and be stopped. */
+    @Test
+    void statusCanBeReadWhileALineIsBeingPrinted() {
+        AtomicReference<RunTracker> printing = new AtomicReference<>();
+        PrintStream blocked = new PrintStream(out, false, StandardCharsets.UTF_8) {
+            @Override
+            public void flush() {
+                CompletableFuture.supplyAsync(printing.get()::status)
+                        .orTimeout(1, TimeUnit.MINUTES)
+                        .join();
+            }
+        };
+        printing.set(new RunTracker(printerFor(new Terminal(blocked, false, false, Optional::empty)), "", () -> now));
+        printing.get().onJobStarted("orders", "deleted", ready("7", "yesterday", 7, 7, false));
+        printing.get().onRowsCounted(10, 0, "");
+        printing.get().onSlowedDown(Slowdowns.Cause.LOAD, Duration.ofMinutes(1));
+        now += 60_000;
+        printing.get().onChunkCommitted(chunk(20, 100, 20, false), "");
+        assertThat(printedText()).hasLineCount(5);
     }
 }

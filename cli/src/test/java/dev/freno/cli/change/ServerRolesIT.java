@@ -3,6 +3,7 @@ package dev.freno.cli.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.session.JobSessions;
@@ -92,6 +93,23 @@ class ServerRolesIT {
     private static ChangeSettings.ThrottleOptions watching(List<InstanceKey> named, List<String> ignored) {
         return new ChangeSettings.ThrottleOptions(
                 null, "", "change", Duration.ofSeconds(1), named, false, ignored, null);
+    }
+
+    /** Regression: freno advised a GRANT to root@localhost on the replica, after which the login failed as before. */
+    @Test
+    void localAccountThatAReplicaRefusesGetsTheAdviceToNameAnotherAccount() {
+        lab.primary()
+                .execute(
+                        "set sql_log_bin = 0",
+                        "create user admin@'127.0.0.1' identified by 'secret'",
+                        "grant all on *.* to admin@'127.0.0.1'");
+        try {
+            assertThatThrownBy(() -> new Watcher(database("admin:secret", lab.primary())).close())
+                    .hasMessageContaining("--replica USER@" + lab.replica(0).address())
+                    .hasMessageNotContaining("GRANT");
+        } finally {
+            lab.primary().execute("set sql_log_bin = 0", "drop user admin@'127.0.0.1'");
+        }
     }
 
     /** The watcher of a running job, with the lines and the reactions to switchovers that it has caused. */

@@ -1,6 +1,7 @@
 package dev.freno.server.sources.replication;
 
 import dev.freno.server.net.ServerVersion;
+import java.util.List;
 
 /**
  * The {@code GRANT} statements that discovery suggests for a MySQL or MariaDB account.
@@ -30,19 +31,27 @@ record MySqlGrants(ServerVersion version, String currentUser) {
         return currentUser.substring(0, Math.max(0, currentUser.lastIndexOf('@')));
     }
 
+    /** Whether the account is only for logins on the server's own machine, as {@code root@localhost} is. */
+    boolean isLocalAccount() {
+        return List.of("localhost", "127.0.0.1", "::1").contains(host());
+    }
+
+    private String host() {
+        return currentUser.substring(currentUser.lastIndexOf('@') + 1);
+    }
+
     private boolean hasSplitPrivileges() {
         return version.mariaDb() && version.isAtLeast(10, 5, 2);
     }
 
-    private String statusPrivilege() {
+    String statusPrivilege() {
         return !hasSplitPrivileges()
                 ? "REPLICATION CLIENT"
                 : version.isAtLeast(10, 5, 9) ? "REPLICA MONITOR" : "REPLICATION SLAVE ADMIN";
     }
 
     private String grant(String privileges) {
-        return "GRANT " + privileges + " ON *.* TO " + quote(user()) + "@"
-                + quote(currentUser.substring(currentUser.lastIndexOf('@') + 1));
+        return "GRANT " + privileges + " ON *.* TO " + quote(user()) + "@" + quote(host());
     }
 
     /** Quotes a name. A backslash needs backticks, because its meaning in a string depends on {@code sql_mode}. */

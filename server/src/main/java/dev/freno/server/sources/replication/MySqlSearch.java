@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -350,14 +351,29 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
                 true);
     }
 
+    /** No {@code GRANT} lets an account such as {@code root@localhost} log in over the network. */
+    private String adviseRemoteAccount(MySqlGrants grants, InstanceKey replica) {
+        return ". " + grants.currentUser()
+                + " is an account for local logins. Use an account that may log in to the replica"
+                + " over the network, and has the privilege " + grants.statusPrivilege()
+                + (round.settings().isFromFlags()
+                        ? ": add --replica USER@" + replica
+                                + ", with its password in the group [freno-replica] of ~/.my.cnf"
+                        : "");
+    }
+
     private Problem describeRefusedLogin(InstanceKey replica) {
         ServerPoller.PollFailure failure = Objects.requireNonNull(poller.failureOf(replica));
-        String grant = round.servers().addresses().stream()
+        Optional<MySqlGrants> grants = round.servers().addresses().stream()
                 .flatMap(address -> Stream.ofNullable(poller.reportOf(address)))
-                .map(report -> report.grants().toReadStatus())
+                .map(MySqlReport::grants)
                 .findFirst()
-                .filter(_ -> failure.kind().isLoginRefused())
-                .orElse("");
+                .filter(_ -> failure.kind().isLoginRefused());
+        String refusal = "freno cannot log in to the replica " + replica + " (" + failure.detail() + ")";
+        if (grants.isPresent() && grants.get().isLocalAccount()) {
+            return new Problem(replica, failure.kind(), refusal + adviseRemoteAccount(grants.get(), replica), "", true);
+        }
+        String grant = grants.map(MySqlGrants::toReadStatus).orElse("");
         String otherAccount = round.settings().isFromFlags()
                 ? " To use another account there, add --replica USER@" + replica + "."
                 : "";
@@ -369,7 +385,7 @@ record MySqlSearch(DiscoveryRound round, ServerPoller<MySqlReport> poller, boole
         return new Problem(
                 replica,
                 failure.kind(),
-                "freno cannot log in to the replica " + replica + " (" + failure.detail() + ")"
+                refusal
                         + (grant.isEmpty()
                                 ? ifUnreachable
                                 : "." + otherAccount + " Create the account on that replica, and run there"),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.Eventually;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -181,6 +182,21 @@ class ChangeRunPostgresIT extends JobsCommandContract {
                             queryLong(
                                     "select count(*) from freno_jobs j where name like 'freno job %' and j::text like '%secret%'"))
                     .isZero();
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void quietPurgeOfATableWithAUuidKeySamplesPages(@TempDir Path directory) throws SQLException {
+        execute("create table events (id uuid primary key, age int)");
+        execute("insert into events select md5(n::text)::uuid, n % 2 from generate_series(1, 50000) n");
+        execute("analyze events");
+        try (FrenoProcess _ = startChangeCommand(
+                directory, "--quiet", "--max-rate=5", "--chunk-time=5s", "DELETE FROM events e WHERE e.age = 1")) {
+            Eventually.eventually(
+                    "an estimate of 25,000 rows",
+                    NodeFixture.SOON,
+                    () -> runJobsCommand("job", 0, "--json").matches("(?s).*\"RemainingRows\":2[2-7]\\d{3},.*"));
         }
     }
 }

@@ -55,7 +55,7 @@ record StoppedJob(String table, List<String> plain, List<String> arguments) {
             jobs.addAll(withPlainStatements());
             jobs.addAll(product == ServerProduct.POSTGRESQL ? onlyOnPostgres() : onlyOnMySql());
         }
-        if (release.equals("1.4.0")) {
+        if (!List.of("1.1.0", "1.2.0", "1.3.0").contains(release)) {
             jobs.addAll(withSeveralPossibleRewrites(product));
         }
         return jobs;

@@ -22,13 +22,14 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 class StoppedJobsIT {
+    private static final Pattern STATE = Pattern.compile("\"State\":\"(\\w+)");
     private static final Pattern ROW_COUNTS = Pattern.compile("\"Rows\": ?(\\d+), ?\"RowsOfAllRuns\": ?(\\d+)");
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
     void jobStoppedUnderAnEarlierReleaseResumesAndChangesEachRowOnce(ServerProduct product) throws Exception {
         try (TwinDatabases databases = TwinDatabases.start(product)) {
-            for (String release : List.of("1.1.0", "1.2.0", "1.3.0", "1.4.0")) {
+            for (String release : List.of("1.1.0", "1.2.0", "1.3.0", "1.4.0", "1.5.0")) {
                 List<StoppedJob> jobs = StoppedJob.listFor(release, product);
                 databases.resetBothDatabases(StoppedJob.createTables(jobs));
                 TwinDatabases.execute(databases.jobConnection(), storedStatements(release, product));
@@ -41,6 +42,10 @@ class StoppedJobsIT {
     }
 
     static void resumeAndCompare(TwinDatabases databases, String release, List<StoppedJob> jobs) throws SQLException {
+        boolean hasIds = release.equals("1.5.0");
+        if (hasIds) {
+            assertThat(listStates(databases)).hasSameSizeAs(jobs).containsOnly("stopped");
+        }
         List<String> notResumed = new ArrayList<>();
         for (StoppedJob job : jobs) {
             TwinDatabases.execute(databases.plainSqlConnection(), job.plain());
@@ -57,6 +62,16 @@ class StoppedJobsIT {
                         databases.readAllTables(databases.jobConnection())))
                 .as("rows after the jobs of %s", release)
                 .isEmpty();
+        if (hasIds) {
+            // A job that got another id than in the earlier release would still be listed as stopped.
+            assertThat(listStates(databases)).hasSameSizeAs(jobs).containsOnly("finished");
+        }
+    }
+
+    private static List<String> listStates(TwinDatabases databases) {
+        String json = ChangeOracle.runCapturingOutput(List.of("jobs", "--database", databases.url(), "--json"))
+                .out();
+        return STATE.matcher(json).results().map(state -> state.group(1)).toList();
     }
 
     /** A job that has started over reports the same number of rows for this run and for all runs. */

@@ -146,8 +146,8 @@ final class StoppedJobsRecorder {
             try (ResultSet rows =
                     statement.executeQuery("select concat_ws(', ', " + literals + ") from freno_jobs order by name")) {
                 while (rows.next()) {
-                    statements.add(
-                            "INSERT INTO freno_jobs (" + CHECKPOINT_COLUMNS + ") VALUES (" + rows.getString(1) + ")");
+                    statements.add("INSERT INTO freno_jobs (" + CHECKPOINT_COLUMNS + ") VALUES ("
+                            + rows.getString(1).replaceFirst("&host=[^&]*", "&host=app1") + ")");
                 }
             }
         }

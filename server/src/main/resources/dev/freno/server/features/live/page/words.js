@@ -150,9 +150,6 @@ export function throttleEffect({ app, store, ratio, minutes }, now, old) {
 /** The node writes the year 1 as the end of a pause that has none. */
 export const pauseEnd = ({ expireAt }) => expireAt.startsWith('0001') ? null : Date.parse(expireAt)
 export const paused = ({ store, except }) => `All apps${except.length ? ` except ${except.join(', ')}` : ''} are paused${store ? ` on ${store}` : ''}`
-/** The pause that holds an app on a store, if there is one. */
-export const pauseOf = (pauses, app, store) =>
-  pauses.find(pause => isFor(pause, store) && !rulesOf(pause.except.map(name => ({ app: name })), app, store).length)
 
 export function pauseEffect({ store, except, minutes }, now, old) {
   return `No app${except.length ? ` except ${except.join(', ')}` : ''} may write to ${store || 'any store'} ${

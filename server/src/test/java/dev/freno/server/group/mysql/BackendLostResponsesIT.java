@@ -16,6 +16,7 @@ import dev.freno.server.group.mysql.LeaseElection.DuplicateNameDetector;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests a node whose responses from the MySQL backend are lost, or whose name is also used by another process. */
@@ -25,6 +26,12 @@ final class BackendLostResponsesIT {
 
     private final MovableMoments moments = new MovableMoments();
     private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
+
+    /** The heartbeat in {@code pause_readers} also has the node's name, so its response could be dropped by mistake. */
+    @BeforeEach
+    void switchOffPauses() {
+        fixture.execute("drop table %s.paused_stores");
+    }
 
     @AfterEach
     void remove() {

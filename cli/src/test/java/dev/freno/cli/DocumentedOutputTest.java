@@ -431,6 +431,7 @@ class DocumentedOutputTest {
                 2,
                 0,
                 0,
+                0,
                 List.of(),
                 List.of());
         assertThat(GroupStatusPrinter.print(report, new PrintWriter(out, true), new PrintWriter(out, true)))

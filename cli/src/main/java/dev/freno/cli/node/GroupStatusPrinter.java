@@ -166,7 +166,7 @@ public final class GroupStatusPrinter {
         }
         table.print(out);
         out.println("in force: " + report.throttles() + " throttles, " + report.skippedHosts() + " skipped hosts, "
-                + report.exemptions() + " exemptions");
+                + report.exemptions() + " exemptions, " + report.pauses() + " pauses");
         report.warnings().forEach(warning -> err.println("warning: " + warning));
         report.errors().forEach(error -> err.println("error: " + error));
         if (report.leaderLease() == null) {

@@ -77,6 +77,7 @@ public final class MySqlBackendInspector {
                 activeRuleCounts.getOrDefault(RuleTable.THROTTLES.table, 0L),
                 activeRuleCounts.getOrDefault(RuleTable.HOSTS.table, 0L),
                 activeRuleCounts.getOrDefault(RuleTable.EXEMPTIONS.table, 0L),
+                activeRuleCounts.getOrDefault(RuleTable.PAUSES.table, 0L),
                 errors,
                 warnings);
     }

@@ -19,6 +19,7 @@ public record MySqlBackendStatus(
         long throttles,
         long skippedHosts,
         long exemptions,
+        long pauses,
         List<String> errors,
         List<String> warnings) {
     /**

@@ -125,15 +125,15 @@ public final class CheckCounters {
         private final LongAdder allowedUnknownStore = new LongAdder();
 
         /**
-         * Shows {@link WaitMeter} whether the latest check was refused; null if there was no check since the meter's
+         * Shows {@link WaitMeter} whether the latest write check was refused; null if there was none since the meter's
          * last sample. A run of checks with the same reason writes the field once for each sample.
          */
         private final AtomicReference<@Nullable CheckVerdict> latestVerdict = new AtomicReference<>();
 
-        /** Counts one answered check. */
-        public void addChecks(CheckVerdict verdict) {
+        /** Counts one answered check. A refused read check begins no wait, because its client can use the primary. */
+        public void addCheck(CheckRequest request, CheckVerdict verdict) {
             CheckVerdict latest = latestVerdict.get();
-            if (latest == null || latest.reason() != verdict.reason()) {
+            if (!request.isRead() && (latest == null || latest.reason() != verdict.reason())) {
                 latestVerdict.setRelease(verdict);
             }
             if (verdict.reason() == CheckReason.NO_SUCH_STORE && verdict.isAllowed()) {
@@ -185,7 +185,7 @@ public final class CheckCounters {
 
     /** Counts one answered check. */
     public void count(CheckRequest request, CheckVerdict verdict) {
-        countersFor(request).addChecks(verdict);
+        countersFor(request).addCheck(request, verdict);
     }
 
     /** Returns the counters for this check's app and store. Callers may cache the result for at most a second. */

@@ -82,6 +82,29 @@ class MeasuredWaitsTest {
         assertThat(node.counters.waitMeter().listAppsAtWork()).isEmpty();
     }
 
+    /** A reader that is refused reads from the primary instead. */
+    @Test
+    void refusedReadCheckIsNoWait() throws IOException {
+        store.recordLag(0.5);
+        assertThat(node.get("/check-read/indexer/mysql/main1/0.1").status()).isEqualTo(429);
+        sampleFor(30);
+        node.head("/check-read/indexer/mysql/main1/0.1");
+        sampleFor(1);
+
+        assertThat(secondsByCause()).isEmpty();
+    }
+
+    @Test
+    void readCheckDoesNotEndTheWaitOfAPausedApp() throws IOException {
+        store.recordLag(0);
+        node.request("POST", "/pause");
+        node.get(CHECK);
+        assertThat(node.get("/check-read/purge/mysql/main1/5").status()).isEqualTo(200);
+        sampleFor(1);
+
+        assertThat(secondsByCause()).isEqualTo(Map.of("a pause", 1L));
+    }
+
     /** Regression: the waits under a throttle with a ratio had no cause. */
     @Test
     void throttleWithARatioGetsItsShareOfTheWaitForATurn() throws IOException {

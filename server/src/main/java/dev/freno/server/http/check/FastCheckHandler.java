@@ -184,7 +184,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
                                 now);
             }
         }
-        tally.addChecks(verdict);
+        tally.addCheck(check, verdict);
         checker.recordPlainCheck(check, verdict);
         loop.node
                 .counters()

@@ -66,7 +66,8 @@ class EngineArchitectureTest {
     @Test
     void everyPlanHasPassedTheChecks() {
         assertThat(findCallers("plan.ChangePlan", "<init>")).containsExactly("JobPlanner");
-        assertThat(findCallers("plan.check.JobChecks", "checkJob")).containsExactly("JobPlanner");
+        // JobResolver only checks a statement that freno is about to suggest, and makes no plan of it.
+        assertThat(findCallers("plan.check.JobChecks", "checkJob")).containsOnly("JobPlanner", "JobResolver");
     }
 
     /** A check that is called where one form of a job is read is missing from the other forms. */

@@ -549,7 +549,7 @@ abstract class ChangeRunContract {
             assertThat(job.out()).hasLineCount(1).startsWith("""
                     {"Finished":true,"StoppedBy":null,"Error":null,"DryRun":false,"Tables":[\
                     {"Table":"items","Action":"deleted","Rows":1,"RowsOfAllRuns":1},\
-                    {"Table":"orders","Action":"deleted","Rows":3,"RowsOfAllRuns":3}],"KeptRows":0,"Seconds":""");
+                    {"Table":"orders","Action":"deleted","Rows":3,"RowsOfAllRuns":3}],"KeptRows":0,"RemainingRows":0,"Seconds":""");
         }
         assertThat(queryLong("select count(*) from orders")).isEqualTo(1);
     }

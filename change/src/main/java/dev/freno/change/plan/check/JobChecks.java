@@ -18,6 +18,8 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.syntax.Node;
 import dev.freno.change.syntax.RowSelection;
 import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.task.ChangeTask;
+import dev.freno.change.task.ParsedJob;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,5 +172,11 @@ public final class JobChecks {
                     "a volatile function, such as random() or a clock, can select other rows in the"
                             + " next statement. Write now() for the time. Otherwise, first mark the rows in a column");
         }
+    }
+
+    /** Checks a statement with {@code {chunk}} that freno is about to suggest, for the same table. */
+    static void checkAdvice(Planning planning, SqlTemplate statement) throws SQLException {
+        ChangeTask.Statements input = new ChangeTask.Statements(null, List.of(statement.toString()));
+        checkJob(JobResolver.resolve(planning, ParsedJob.ofStatementsWithChunk(input, List.of(statement)), true));
     }
 }

@@ -14,7 +14,6 @@ import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.task.ArchiveColumns;
-import dev.freno.change.task.ChangeTask;
 import dev.freno.change.task.ParsedJob;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -188,11 +187,5 @@ public final class JobResolver {
         return planning.table().id().equals(planning.catalog().resolve(table))
                 ? planning.key().table()
                 : planning.dialect().quotedTableName(planning.connection(), table);
-    }
-
-    /** Checks a statement with {@code {chunk}} that freno is about to suggest, for the same table. */
-    static void checkAdvice(Planning planning, SqlTemplate statement) throws SQLException {
-        ChangeTask.Statements input = new ChangeTask.Statements(null, List.of(statement.toString()));
-        JobChecks.checkJob(resolve(planning, ParsedJob.ofStatementsWithChunk(input, List.of(statement)), true));
     }
 }

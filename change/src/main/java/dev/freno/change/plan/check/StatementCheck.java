@@ -137,7 +137,7 @@ public final class StatementCheck {
                     statement.of(statement.textOfTokenRange(0, where) + " WHERE (" + condition + ") AND " + chunk);
 
             try {
-                JobResolver.checkAdvice(planning, other);
+                JobChecks.checkAdvice(planning, other);
                 return "\nWrite " + other;
             } catch (SQLException | IllegalArgumentException refused) {
                 // The rewritten statement is refused too, for example because its outermost query has no table with the

@@ -8,6 +8,7 @@ import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.WindowSize;
 import dev.freno.cli.terminal.WordWrap;
+import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.AppAtWork;
 import dev.freno.server.responses.StoreStatus;
@@ -78,7 +79,9 @@ public final class StatusCommand extends AnswerPrintingCommand {
     }
 
     private static void printSentence(String text, PrintWriter out) {
-        out.println(WordWrap.wrap(text + ".", WindowSize.currentColumns()));
+        WordWrap.wrap(TextSanitizer.sanitizeLine(text) + ".", WindowSize.currentColumns())
+                .lines()
+                .forEach(out::println);
     }
 
     private void printPresent(JsonFields answer, PrintWriter out) {

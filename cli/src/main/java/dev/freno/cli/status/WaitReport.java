@@ -112,18 +112,23 @@ final class WaitReport {
         int columns = WindowSize.currentColumns();
         String since = " since " + DisplayFormat.localizeTimestamps(response.from());
         if (waitsByApp.isEmpty()) {
-            out.println(WordWrap.wrap(
-                    "No wait" + (selectedApp == null ? "" : " of " + selectedApp) + " is recorded" + since + ".",
-                    columns));
+            WordWrap.wrap(
+                            "No wait" + (selectedApp == null ? "" : " of " + selectedApp) + " is recorded" + since
+                                    + ".",
+                            columns)
+                    .lines()
+                    .forEach(out::println);
         }
         String separator = "";
         for (List<AppWait> waits : waitsByApp) {
             AppWait first = waits.getFirst();
-            out.println(separator
-                    + WordWrap.wrap(
+            out.print(separator);
+            WordWrap.wrap(
                             first.app() + " has waited " + formatWait(sumMillis(waits)) + " on "
                                     + CheckFlags.displayName(first.store()) + since + ":",
-                            columns));
+                            columns)
+                    .lines()
+                    .forEach(out::println);
             Table table = new Table("WAITED", "FIRST", "LAST", "CAUSE");
             waits.forEach(wait -> table.addRow(
                     formatWait(wait.millis()),

@@ -27,6 +27,24 @@ class StoresCommandTest {
         }
     }
 
+    /** Regression: the line breaks within long sentences, and between two apps, were printed as question marks. */
+    @Test
+    void statusBreaksLongSentencesIntoLines() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith("/now", """
+                {"You": {}, "Now": 1767323045000, "Leader": "a",
+                 "Rules": [{"App": "all", "Ratio": 1, "Reason": "%s"}]}""".formatted("long reason ".repeat(9)))
+                .respondWith("/history/apps", """
+                {"Held": [{"App": "a:%s", "Store": "mysql/main1", "HeldMillis": 9000, "Cause": "by r:1"},
+                          {"App": "a:b", "Store": "mysql/main1", "HeldMillis": 8000, "Cause": "by r:1"}]}""".formatted("x".repeat(60)))) {
+            String out = CommandNode.runWithoutServer("status", "--app", "a", "--server", node.url())
+                    .out();
+
+            assertThat(out).contains("long reason", "\n\na:b has waited").doesNotContain("?");
+            assertThat(out.lines()).allMatch(line -> line.length() <= 80);
+        }
+    }
+
     /** Regression: the output had "No app may write just now", followed by a store that accepts writes. */
     @Test
     void statusShowsNoStoreAsWritableWithoutALeader() {

@@ -124,7 +124,8 @@ public final class ThrottledTimeAccumulator {
 
         if (usesMeasuredWaits && store.waits().isMeasuredForApp(step.index(), name)) {
             app.addMeasuredStep(step, store.waits().seriesByApp().getOrDefault(name, Map.of()), allowed > 0);
-        } else {
+        } else if (!refusals.containsKey(CheckReason.NO_SUCH_STORE)) {
+            // An unknown store begins no wait: a client that tries mysql/shop asks for postgresql/shop at once.
             WaitCause cause = refused == 0 ? null : estimateCause(refusals, finding);
             app.addEstimatedStep(step, refused, allowed, cause, finding == null ? 0 : finding.value());
         }

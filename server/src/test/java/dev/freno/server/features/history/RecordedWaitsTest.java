@@ -121,6 +121,16 @@ class RecordedWaitsTest {
         }
     }
 
+    /** Regression: each client that named a PostgreSQL store without its type seemed to have waited for a minute. */
+    @Test
+    void checkOfAnUnknownStoreBeginsNoWait() throws IOException {
+        try (SimulatedHistoryNode node = startNode("first", "03:00:00")) {
+            node.runUntil("03:00:30", () -> node.countChecks("purge", 1, new CheckVerdict.UnknownStore(0, false)));
+
+            assertThat(sumUp(node).listWaits("mysql/main1")).isEmpty();
+        }
+    }
+
     @Test
     void seriesBeyondTheLimitAreDropped() {
         WaitTimeSeries waits = new StoreTimeSeries(1, new StoreTimeSeries.TimeSeriesLimit(0, 0, 4)).waits();

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Rules;
+import dev.freno.core.store.HostIgnoreRules;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.server.stores.check.LiveStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -76,6 +81,21 @@ class PauseTest {
         node.moments.advance(Duration.ofMinutes(5));
         node.stores.feedFreshReadings(node.moments.now());
         assertThat(status("/check/a/mysql/ok")).isEqualTo(200);
+    }
+
+    /** Regression: a client that started under a rule never found the type of its store, and waited for ever. */
+    @Test
+    void ruleDoesNotHideTheSuggestedStore() throws IOException {
+        node.served.replaceStores(List.of(new LiveStore(new StoreSpec(
+                new StoreKey("postgresql", "shop"), List.of(new MetricSpec("lag", 1, 1)), HostIgnoreRules.NONE))));
+        for (String rule : List.of("/throttle-app/all", "/pause")) {
+            post(rule);
+
+            assertThat(node.get("/check/a/mysql/shop?worker=w1&wait=3s").body())
+                    .contains("\"StatusCode\":404", "\"SuggestedStore\":\"postgresql/shop\"");
+            assertThat(status("/check-if-exists/a/mysql/shop")).isEqualTo(417);
+            assertThat(status("/check/a/mysql/missing")).isEqualTo(417);
+        }
     }
 
     @Test

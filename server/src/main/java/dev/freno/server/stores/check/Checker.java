@@ -274,6 +274,14 @@ public final class Checker {
 
     private CheckVerdict decide(CheckRequest request, CheckInputs evidence, RandomGenerator draw) {
         CheckVerdict verdict = Decision.decide(request, evidence, draw);
+        if (evidence.store() == null
+                && verdict.reason() == CheckReason.APP_DENIED
+                && !request.allowsUnknownStore()
+                && stores.suggestStore(request.storeType(), request.storeName()) != null) {
+            // A client that starts during a pause would take a 417 as proof that mysql/shop exists, and would never
+            // switch to postgresql/shop.
+            verdict = new CheckVerdict.UnknownStore(0, false);
+        }
         return verdict instanceof CheckVerdict.UnknownStore unknown && !unknown.isAllowed()
                 ? unknown.withSuggestedStore(stores.suggestStore(request.storeType(), request.storeName()))
                 : verdict;

@@ -21,6 +21,10 @@
  * <p>A statement-level trigger or a derived table can give each chunk a fixed cost above {@code --chunk-time}. The rows
  * may then take about as long as that cost, so that the job pays it seldom. If that cost exceeds a fifth of the
  * statement timeout, a timeout only halves the chunk, and doubles the timeout.
+ *
+ * <h2>Large values</h2>
+ *
+ * <p>A chunk also ends at 16 MiB of large values, except for child rows and tables without a key.
  */
 @NullMarked
 package dev.freno.change.chunk;

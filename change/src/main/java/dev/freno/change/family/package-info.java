@@ -57,6 +57,17 @@
  *   <li>The job is a move: the children would have no copy.
  *   <li>The table of the parents has no unique key: freno could not find a parent again.
  * </ul>
+ *
+ * <h2>Sizes</h2>
+ *
+ * <p>A family of up to 100 rows always fits into a chunk. Without {@code --children-first}, freno warns if a sample
+ * shows a row with more than 1,000 descendants.
+ *
+ * <h2>Hidden triggers</h2>
+ *
+ * <p>If a MySQL or MariaDB account lacks the right {@code TRIGGER}, the job stops when deleting a part of a family
+ * changes a column of the parent that the condition reads. If that change cannot make the condition false, the user can
+ * add {@code --allow-triggers}.
  */
 @NullMarked
 package dev.freno.change.family;

@@ -37,6 +37,11 @@
  * to the same table. If the condition reads that table, the job has a key list from the start. Otherwise the list is
  * only the fallback, because it costs a scan, holds at most 10 million keys, and keeps triggers in
  * {@code REPEATABLE READ}.
+ *
+ * <h2>When a job stops</h2>
+ *
+ * <p>After a migration, a job stops with status 1 if it would now be refused, if it needs another key or a key list, or
+ * if a move would not copy a new column.
  */
 @NullMarked
 package dev.freno.change.guard;

@@ -12,6 +12,12 @@
  * <p>{@code DELETE FROM orders WHERE created < '2021-01-01'} reads only the row itself, so each chunk can test the
  * condition alone. {@code DELETE FROM orders WHERE total < (SELECT AVG(total) FROM orders)} raises the average with each
  * chunk, so its plan demands a key list.
+ *
+ * <h2>The server's own check</h2>
+ *
+ * <p>The server checks each statement as the user wrote it, with {@code EXPLAIN}. If the server rejects it, freno
+ * prints that error and changes nothing. freno does run two forms that only one server lacks: a subquery on the changed
+ * table (MySQL's error 1093), and {@code WITH} before {@code DELETE} or {@code UPDATE} on MariaDB.
  */
 @NullMarked
 package dev.freno.change.plan;

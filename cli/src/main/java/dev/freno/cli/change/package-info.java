@@ -13,6 +13,12 @@
  *       slow statement on the server.
  *   <li>{@code ProgressPrinter} prints the rows of each table, and what the same command would do next.
  * </ol>
+ *
+ * <h2>The app name</h2>
+ *
+ * <p>With {@code --freno}, a job asks as {@code change:ID}, and Prometheus counts all such checks as {@code change}. A
+ * name from {@code --app} is sent as it is. So is {@code change} if the service is the original freno, or does not
+ * answer when the job starts.
  */
 @NullMarked
 package dev.freno.cli.change;

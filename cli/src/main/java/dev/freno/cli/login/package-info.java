@@ -54,6 +54,14 @@
  * {@code wsrep_on = OFF} where another server would then miss the changes to {@code freno_jobs}. It is also refused
  * with {@code system_versioning_asof} on a system-versioned table, with a {@code timestamp} that later chunks would not
  * use, and if the character set or {@code EMPTY_STRING_IS_NULL} would change a text key.
+ *
+ * <h2>Warnings</h2>
+ *
+ * <p>An unknown option with the prefix {@code loose-} is only a warning, unless its name is about TLS or passwords.
+ *
+ * <p>freno also logs in with a warning if other users have access to {@code ~/.pgpass} or to the key of PostgreSQL's
+ * client certificate, or if a variable such as {@code PGSSLMODE} is empty. It refuses a default socket in {@code /tmp},
+ * unless the socket belongs to the user, to {@code root}, or to a user such as {@code postgres} or {@code mysql}.
  */
 @NullMarked
 package dev.freno.cli.login;

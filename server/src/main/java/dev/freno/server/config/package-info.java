@@ -10,6 +10,23 @@
  * <p>So one pass finds all errors, and any error makes the whole configuration invalid. The caller passes in the
  * environment variables, and this package reads no clock.
  *
+ * <h2>Lenient input</h2>
+ *
+ * <p>A comma may follow the last entry of an object or a list, and a number may be in quotes.
+ *
+ * <p>A flag of {@code freno serve} whose value is 0, false or empty overrides no key.
+ *
+ * <p>A file may have both a {@code MySQL} and a {@code MariaDB} section, or both a {@code PostgreSQL} and a
+ * {@code Postgres} section. A key next to {@code Clusters}, such as {@code User}, then applies only to the clusters of
+ * its own section.
+ *
+ * <p>An unknown key causes a warning. Two kinds cause an error instead: one that looks like a misspelled or misplaced
+ * key for throttling or security, such as {@code ThrottelThreshold}, and any unknown key at the top level of the
+ * {@code AccessFile}. Passwords in the configuration are never printed.
+ *
+ * <p>A {@code MariaDB} or {@code Postgres} section with an error is ignored. A running node refuses a reload that would
+ * lose a store in that way, or through a misspelled section.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>Why does the package {@code config} not depend on the kinds of stores?</b> It passes their settings on as

@@ -13,6 +13,28 @@
  * {@code max_password_errors}, LDAP or PAM), the password is not tried again, and after {@code ALTER USER}, nodes and
  * stores agree by {@code GET_LOCK} that only one of them tries it. freno detects no such policy on PostgreSQL.
  *
+ * <h2>States of hosts</h2>
+ *
+ * <p>A store always has HAProxy's servers that are {@code UP}, {@code UP 2/3}, {@code DOWN} or {@code no check},
+ * ProxySQL's that are {@code ONLINE} or {@code SHUNNED_REPLICATION_LAG}, Vitess' replicas, and Patroni's members in any
+ * role.
+ *
+ * <p>Other hosts are kept only while they are reachable. In HAProxy, those have an unknown status,
+ * {@code MAINT (resolution)} or {@code DRAIN (agent)}, or are on a page that can no longer be fetched. In ProxySQL,
+ * they are {@code SHUNNED} or have moved to another hostgroup. In Vitess over HTTP, they have a {@code last_error} or
+ * no {@code realtime} statistics. In Patroni, they are {@code creating replica}, or are no longer listed but still
+ * replicate.
+ *
+ * <p>One server name that is not a valid host name makes freno reject a whole HAProxy pool. A DNS name that exists, but
+ * has no matching records in any search domain, lists no hosts. Any other answer without records, such as SERVFAIL, is
+ * a failure of the source.
+ *
+ * <h2>The rate of repeated logins</h2>
+ *
+ * <p>Logins are repeated at each seed and its replication sources, and at each static host and {@code Primary}; at the
+ * latter at most ten times a second in all. With {@code MAX_CONNECTIONS_PER_HOUR}, each node and store uses at most a
+ * twentieth of that limit.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>Why does a host that is no longer listed stay for five minutes?</b> If the host was dropped at once, each

@@ -11,6 +11,14 @@
  * Each of these three has its own connection ({@code BackendConnection}), so a locked table does not block the other
  * two. The fourth thread calls listeners and completes command results, and the fifth saves a copy of the rules on
  * disk. Shared state is published as immutable values.
+ *
+ * <h2>Tables of the original</h2>
+ *
+ * <p>New tables hold 257 characters for {@code app/store}, and 260 for hosts and nodes; those of the original hold 128.
+ * If the collation ignores accents, "café" and "cafe" are one name, and a throttle of the second name gets 400. A
+ * throttle without an end is stored as NULL. It gets 400 if {@code expires_at} is NOT NULL, unless the default is
+ * {@code 0000-00-00 00:00:00}. Exemptions are refused without {@code exempt_apps}, and who set a rule, and why, is not
+ * stored without {@code rule_origins}.
  */
 @NullMarked
 package dev.freno.server.group.mysql;

@@ -5,6 +5,12 @@
  *
  * <p>For example, a follower that receives {@code GET /check/archive/mysql/main1} sends the request to the leader,
  * verifies that the expected leader responded, and returns that response with an {@code x-freno-leader} header.
+ *
+ * <h2>Deadlines</h2>
+ *
+ * <p>While no leader answers, a check gets 404 {@code NO_LEADER} within 1.7 s, or within 0.95 s for {@code HEAD}; the
+ * time of {@code wait} is added to that. A command gets 503 within 5 s, and a node never repeats a command that may
+ * have been applied.
  */
 @NullMarked
 package dev.freno.server.http.nodes;

@@ -46,6 +46,32 @@
  * the servers that were saved for other addresses of the cluster. It starts in any state of the cluster, unless the
  * login is refused, or a folder with saved servers is not writable.
  *
+ * <h2>Rare problems and their remedies</h2>
+ *
+ * <p>On MySQL and MariaDB, a disconnected server without a known address is skipped or forgotten by a name such as
+ * {@code server-id-7@shop}. A known address that leads to a server with other data is skipped until that server is
+ * rebuilt. A replica that replicates from an unknown server is pointed at the primary or forgotten; if the unknown
+ * server is the new primary, the operator skips the old one. A source to which freno has never logged in, such as a
+ * mistyped address, must be forgotten.
+ *
+ * <p>If a replica is pointed at another cluster while the store's primary is down, two primaries have replicas, and one
+ * has no seed. The operator repoints the replicas, and forgets the other primary and the replicas that stay with it. If
+ * MySQL has more replication threads than listed replicas, two replicas share a {@code server_id}, or a program such as
+ * {@code mysqlbinlog} needs an account of its own.
+ *
+ * <p>On PostgreSQL, checks are refused for a standby that receives no WAL, until its {@code primary_conninfo} is
+ * corrected; for a seed that is a standby with another system identifier; and for a seed that leads to another cluster
+ * while the known primary still runs. Each can also be skipped or forgotten.
+ *
+ * <p>The time of {@code ForgetAfterSeconds} starts anew when freno restarts.
+ *
+ * <h2>Aurora's status table</h2>
+ *
+ * <p>A reader's lag is the reported lag plus the age of its row. A row that is older than 10 seconds holds jobs until
+ * it is 5 minutes old, and the reader is then forgotten. A lag of 900,000 ms marks a deleted reader, which is left out.
+ * If the writer has no row, the account may not read the table, or the address leads to a reader, checks are refused,
+ * and {@code freno change} does not start.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>Why does no single value identify a server?</b> Some container images draw a new {@code server_id} at each

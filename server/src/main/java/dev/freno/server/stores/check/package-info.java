@@ -13,6 +13,13 @@
  * <p><b>Why does each metric have its own grace period for new hosts?</b> With one period for all metrics, a metric
  * that never falls below its threshold would keep the host's other metrics from counting. A host that was away for less
  * than a minute gets no new grace period: otherwise a host list that flaps would hide a replica that is behind.
+ *
+ * <h2>Hosts that join</h2>
+ *
+ * <p>After a node starts, there is no grace period until the store has been within its threshold once. A host that
+ * returns from a skip, or that was missing from the store for less than a minute, gets no new grace period. If a
+ * replica is in its grace period and the store has no other host that counts, checks get 404
+ * {@code Metric not collected yet}. On PostgreSQL, checks do not get this 404 if the store lists its primary.
  */
 @NullMarked
 package dev.freno.server.stores.check;

@@ -5,6 +5,21 @@
  * reports {@code a:1-110} at 12:00:00.5 has every transaction that was committed before 12:00:00.0, so its lag is at
  * most 0.5 s. Only freno's own clock is used.
  *
+ * <h2>Precision</h2>
+ *
+ * <p>The reported lag can exceed the true lag by a tenth of the threshold or by 0.5 s, whichever is less. For a replica
+ * that is minutes behind, it can be too high by 2 %. On PostgreSQL, the lag of a standby that freno watches through the
+ * primary can be 0.5 s too high, and {@code synchronous_commit = off} can add three times {@code wal_writer_delay},
+ * usually 0.6 s.
+ *
+ * <p>If the primary's address, such as a virtual IP, moves to another server, writes are refused until freno is
+ * connected to the server that the replicas replicate from.
+ *
+ * <p>If a replica lacks even the first recorded position, the time since that reading is only a lower bound of its lag.
+ * A check whose threshold is below the bound gets 429, with the bound as its {@code Value}. Any other check gets 500,
+ * as does every check if the standby is watched through its primary. A reload keeps the primary's positions, and nodes
+ * that do not lead record them, too.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>When are the timestamps for the lag taken?</b> The primary's position is stamped before the query is sent, and

@@ -19,6 +19,11 @@
  * {@code cluster_name} or its address. Otherwise it is the one that remains when all others have reconnected, unless
  * {@code primary_conninfo} was cleared and the server restarted. A primary that is restored to before a failover is
  * recognised by its {@code cluster_name} or address, once the other server streams from it.
+ *
+ * <h2>Slots that hold jobs</h2>
+ *
+ * <p>The time of a consumer's last progress is kept in memory, so after a restart of freno, an abandoned slot may hold
+ * jobs for another ten minutes. A lost slot holds no jobs. A base backup does not count as use of a physical slot.
  */
 @NullMarked
 package dev.freno.server.stores.postgresql;

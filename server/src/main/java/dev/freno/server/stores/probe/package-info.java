@@ -18,6 +18,12 @@
  * queries continue. Further connections are opened for discovery, repeated logins, the accounts that write, a second
  * address of the primary, and a changed configuration that is not yet in force.
  *
+ * <h2>Failed logins</h2>
+ *
+ * <p>After a refused login, the pauses grow to a minute. If freno had to abort the login, for example because TLS
+ * failed, they grow to 15 minutes on MySQL and MariaDB, which block a machine after {@code max_connect_errors} aborted
+ * logins.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>Why does freno keep waiting on a connection that does not answer, instead of opening a new one?</b> A frozen

@@ -45,6 +45,30 @@
  * <p>{@link dev.freno.server.stores.topology.ReplicationSituation} lists what freno supports. A rare sequence of events outside of
  * that list needs no special handling here, as long as freno refuses checks.
  *
+ * <h2>Failovers that cannot be noticed</h2>
+ *
+ * <p>The cases in {@code docs/wrong-200.md} have these causes. The replication status is read once a second, so freno
+ * briefly measures against the old primary. A writable relay with local writes, whose primary is down when freno
+ * starts, looks like "passive primary down". A writable replica of a skipped and unreachable primary looks like
+ * "channel not reset"; so does a writable relay at which a replica is pointed after a crash, and the primary's last
+ * transactions then count as lost.
+ *
+ * <p>If freno starts after a promotion while the old primary is writable, the new primary's writes can look like errant
+ * transactions. MariaDB's GTIDs do not show that two diverged primaries have a common history, so they look like two
+ * clusters. If the seed's replication status is unreadable, or its source is ignored, the seed counts as the primary.
+ *
+ * <h2>Evidence for some situations</h2>
+ *
+ * <p>"Channel not reset" needs a sign of the promotion, for example that replicas were pointed at the new primary. A
+ * server counts as passive if it was read-only before it went down, is skipped, or has refused connections ever since
+ * freno started. In an unconfirmed promotion, skipping the source may not be enough if the source itself replicated
+ * from a third server, or if nothing has been written on the new primary yet.
+ *
+ * <p>A Galera cluster or replication group counts as split in three cases. Two nodes answer, and neither receives the
+ * writes of the other. Or the unreachable nodes are at least as many as the remaining members, arbitrators included. Or
+ * node A is the only member, and the store has a host B that does not replicate from A; {@code IgnoreHosts} then
+ * excludes B only if A has a replica.
+ *
  * <h2>Reasons</h2>
  *
  * <p><b>Why is a source that refuses connections down, but not one that times out?</b> After a restart, freno cannot

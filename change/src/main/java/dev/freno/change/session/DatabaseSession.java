@@ -10,6 +10,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
+import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -73,6 +74,7 @@ public abstract sealed class DatabaseSession extends ForwardingConnection permit
     private boolean isStopped;
 
     private volatile boolean hasEnded;
+    private volatile boolean mayBeOnFormerPrimary;
 
     /** Watchdogs such as pt-kill end long queries. The job does not need its count, and so continues after such a kill. */
     private volatile boolean isExpendable;
@@ -124,6 +126,22 @@ public abstract sealed class DatabaseSession extends ForwardingConnection permit
     /** Returns a new comment with which a session behind a pooler begins its statements. */
     static String newPoolerMarker() {
         return "/* freno " + Long.toHexString(ThreadLocalRandom.current().nextLong()) + " */ ";
+    }
+
+    /** Records that the job's address has moved to another primary since this session's login. Thread-safe. */
+    final void recordSwitchover() {
+        mayBeOnFormerPrimary = true;
+    }
+
+    final boolean mayBeOnFormerPrimary() {
+        return mayBeOnFormerPrimary;
+    }
+
+    /** Fails like a lost connection after a switchover. Each call does, because optional queries ignore their errors. */
+    public final void failIfOnFormerPrimary() throws SQLException {
+        if (mayBeOnFormerPrimary) {
+            throw new SQLTransientConnectionException("the session may be on the former primary");
+        }
     }
 
     /** Applies timeouts to the remaining statements of the transaction. */

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -29,7 +28,6 @@ public final class JobSessions implements JobConnectionFactory, AutoCloseable {
     private final KilledSessionDetector kills;
     private final DatabaseSession.Settings settings;
     private final List<DatabaseSession> sessions = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean isReconnectDue = new AtomicBoolean();
     private final AtomicInteger reconnectRequests = new AtomicInteger();
     private final AtomicInteger loginAttempts = new AtomicInteger();
     private final AtomicLong committedChunks = new AtomicLong();
@@ -60,12 +58,17 @@ public final class JobSessions implements JobConnectionFactory, AutoCloseable {
     public DatabaseSession open() throws SQLException {
         DatabaseSession reusable = idle;
         idle = null;
-        if (reusable != null && isAlive(reusable)) {
+        if (reusable != null && !reusable.mayBeOnFormerPrimary() && isAlive(reusable)) {
             return reusable;
         }
         Sql.closeQuietly(reusable);
         loginAttempts.incrementAndGet();
-        return createSession(logIn());
+        int requestsBeforeLogin = reconnectRequests.get();
+        DatabaseSession session = createSession(logIn());
+        if (reconnectRequests.get() != requestsBeforeLogin) {
+            session.recordSwitchover();
+        }
+        return session;
     }
 
     /** Runs a query, because {@link Connection#isValid} would hide the error from the {@link KilledSessionDetector}. */
@@ -130,10 +133,11 @@ public final class JobSessions implements JobConnectionFactory, AutoCloseable {
 
     @Override
     public void prepareTransaction(Connection connection, TransactionPurpose purpose) throws SQLException {
+        DatabaseSession session = DatabaseSession.of(connection);
         if (purpose.isChunk()) {
-            failIfReconnectIsDue();
+            session.failIfOnFormerPrimary();
         }
-        DatabaseSession.of(connection).prepareTransaction(purpose, timeouts.forPurpose(purpose));
+        session.prepareTransaction(purpose, timeouts.forPurpose(purpose));
     }
 
     @Override
@@ -152,21 +156,10 @@ public final class JobSessions implements JobConnectionFactory, AutoCloseable {
         committedChunks.incrementAndGet();
     }
 
-    /** Makes the next chunk fail as if its connection were lost, so that the job logs in again. Thread-safe. */
+    /** Makes all further chunks of the open sessions fail, so that the job logs in again. Thread-safe. */
     public void reconnectBeforeNextChunk() {
-        isReconnectDue.set(true);
         reconnectRequests.incrementAndGet();
-    }
-
-    /** Fails once after {@link #reconnectBeforeNextChunk}, with an error after which the job disconnects. */
-    public void failIfReconnectIsDue() throws SQLException {
-        if (isReconnectDue.getAndSet(false)) {
-            throw new SQLTransientConnectionException("the session may be on the former primary");
-        }
-    }
-
-    public boolean isReconnectDue() {
-        return isReconnectDue.get();
+        sessions.forEach(DatabaseSession::recordSwitchover);
     }
 
     public List<DatabaseSession> findOpenSessions() {

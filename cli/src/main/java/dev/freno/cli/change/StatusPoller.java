@@ -115,7 +115,7 @@ final class StatusPoller implements JobWaits.Chores, AutoCloseable {
     private void exchangeIfDue() {
         if (isPolling() && clock.getAsLong() - dueNanos >= 0) {
             runOnJobConnection(connection -> {
-                run.sessions().failIfReconnectIsDue();
+                DatabaseSession.of(connection).failIfOnFormerPrimary();
                 if (tryExchange(connection, OVERDUE_NANOS)) {
                     kills.examineOnJobSession(connection);
                 }
@@ -211,8 +211,11 @@ final class StatusPoller implements JobWaits.Chores, AutoCloseable {
             return;
         }
         run.watcher().canceller().stopCancelling();
-        if (!run.sessions().isReconnectDue()
-                && runOnJobConnection(connection -> exchange.writeEnd(connection, isFinished))) {
+        boolean isReported = runOnJobConnection(connection -> {
+            DatabaseSession.of(connection).failIfOnFormerPrimary();
+            exchange.writeEnd(connection, isFinished);
+        });
+        if (isReported) {
             return;
         }
         // The job has no connection, or one that commits nothing more because its statement was cancelled.

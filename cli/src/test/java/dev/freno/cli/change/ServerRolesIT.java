@@ -262,8 +262,9 @@ class ServerRolesIT {
         }
     }
 
+    /** Regression: an optional query ignored the only failure, and the job stayed on the former primary. */
     @Test
-    void reconnectFailsOnlyTheNextChunk() throws SQLException {
+    void afterASwitchoverChunksFailUntilTheJobHasLoggedInAgain() throws SQLException {
         Database job = database("job:secret", lab.primary());
         try (JobSessions sessions = WatchedSessions.withoutWatcher(job);
                 Connection session = sessions.open()) {
@@ -273,7 +274,14 @@ class ServerRolesIT {
                     .isThrownBy(
                             () -> sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE))
                     .matches(failure -> SqlFailure.of(failure).kind() == SqlFailure.Kind.PASSING);
-            sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
+            assertThatExceptionOfType(SQLException.class)
+                    .isThrownBy(
+                            () -> sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE));
+
+            sessions.release(session);
+            try (Connection next = sessions.open()) {
+                sessions.prepareTransaction(next, JobConnectionFactory.TransactionPurpose.CHANGE);
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.freno.change.watch;
 
 import dev.freno.change.session.DatabaseSession;
+import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.session.JobSessions;
 import dev.freno.change.session.OpenTransaction;
 import java.sql.SQLException;
@@ -38,7 +39,7 @@ final class SlowStatementWatch implements Watcher.Duty {
             DatabaseSession session = transaction.session();
             if (session.isOverdue(nowNanos)) {
                 session.cancelIfOverdue(side.get(), nowNanos);
-            } else if (transaction.isOlderThan(LONG_COMMIT, nowNanos) && session.canBeCancelled()) {
+            } else if (mayWaitForStandby(transaction, nowNanos)) {
                 String wait = sessions.kind().describeWaitingCommit(side.get());
                 if (!wait.isEmpty() && !wait.equals(lastCommitWait)) {
                     warnings.accept(wait);
@@ -46,5 +47,12 @@ final class SlowStatementWatch implements Watcher.Duty {
                 lastCommitWait = wait;
             }
         }
+    }
+
+    /** A long count is no symptom: the job commits chunks beside it, and each commit waits briefly for a healthy standby. */
+    private static boolean mayWaitForStandby(OpenTransaction transaction, long nowNanos) {
+        return transaction.purpose() != TransactionPurpose.COUNT
+                && transaction.isOlderThan(LONG_COMMIT, nowNanos)
+                && transaction.session().canBeCancelled();
     }
 }

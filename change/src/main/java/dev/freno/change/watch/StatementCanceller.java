@@ -102,6 +102,10 @@ public final class StatementCanceller {
         return isCancelling;
     }
 
+    boolean hasDueStatements(long nowNanos) {
+        return !findDueSessions(nowNanos).isEmpty();
+    }
+
     void cancelDueStatements(SideConnection side, long nowNanos) throws SQLException {
         CompletableFuture<Boolean> counts = countsEnded;
         List<DatabaseSession> due = findDueSessions(nowNanos);

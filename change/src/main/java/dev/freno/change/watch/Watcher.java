@@ -97,7 +97,7 @@ public final class Watcher implements AutoCloseable {
         side.close();
     }
 
-    /** Runs each duty once. */
+    /** Runs each duty once, unless a more urgent one needs the side connection. */
     public void tick() {
         run(canceller::cancelDueStatements);
         if (canceller.isCancelling()) {
@@ -107,7 +107,13 @@ public final class Watcher implements AutoCloseable {
         if (migrations.mustKeepBackend()) {
             return;
         }
-        duties.forEach(this::run);
+        for (Duty duty : duties) {
+            // Behind a full pool, each duty waits for its network timeout. A stop must not wait for all of them.
+            if (canceller.hasDueStatements(clock.getAsLong())) {
+                return;
+            }
+            run(duty);
+        }
         while (!singleDuties.isEmpty()) {
             run(singleDuties.remove());
         }

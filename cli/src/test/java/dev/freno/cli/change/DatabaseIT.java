@@ -329,6 +329,63 @@ class DatabaseIT {
         }
     }
 
+    @Test
+    void stopDoesNotWaitForTheRemainingDutiesOfATick() throws SQLException {
+        AtomicBoolean hasLaterDutyRun = new AtomicBoolean();
+        try (JobSessions sessions =
+                        WatchedSessions.withoutWatcher(job(lab.primary().address(), ""));
+                Watcher watcher = new Watcher(sessions, Duration.ZERO, System::nanoTime, _ -> {});
+                Connection session = sessions.open()) {
+            session.setAutoCommit(false);
+            watcher.addDuty((_, _) -> watcher.canceller().startCancelling(Duration.ZERO));
+            watcher.addDuty((_, _) -> hasLaterDutyRun.set(true));
+            watcher.tick();
+            assertThat(hasLaterDutyRun).isFalse();
+        }
+    }
+
+    /** Regression: during a long count, each ordinary commit could be reported as waiting for a standby. */
+    @Test
+    void onlyALongCommitIsReportedAsWaitingForASynchronousStandby() throws Exception {
+        AtomicLong clock = new AtomicLong();
+        List<String> warnings = new ArrayList<>();
+        try (JobSessions sessions = JobDatabase.of(job(lab.primary().address(), ""))
+                        .createSessions(ServerRolesIT.PACE, clock::get);
+                Watcher watcher = new Watcher(sessions, Duration.ZERO, clock::get, warnings::add);
+                Connection count = sessions.open();
+                Connection writer = sessions.open()) {
+            count.setAutoCommit(false);
+            sessions.prepareTransaction(count, JobConnectionFactory.TransactionPurpose.COUNT);
+            clock.addAndGet(Duration.ofSeconds(6).toNanos());
+            AtomicBoolean isWriting = new AtomicBoolean(true);
+            // The server applies the new setting a moment after the reload, so the first commits may not wait.
+            FutureTask<Boolean> writes = new FutureTask<>(() -> {
+                Sql.execute(writer, "set synchronous_commit = on");
+                while (isWriting.get()) {
+                    Sql.queryString(writer, "select lo_unlink(lo_create(0))");
+                }
+                return true;
+            });
+            lab.primary().execute("alter system set synchronous_standby_names = 'absent'", "select pg_reload_conf()");
+            try {
+                Thread.ofVirtual().start(writes);
+                String waiting =
+                        "select count(*) from pg_stat_activity where wait_event = 'SyncRep' and usename = 'job'";
+                Eventually.eventually("a commit waits", () -> lab.primary().queryLong(waiting) == 1);
+                watcher.tick();
+                assertThat(warnings).isEmpty();
+
+                clock.addAndGet(Duration.ofSeconds(6).toNanos());
+                watcher.tick();
+                assertThat(warnings).singleElement().asString().contains("waits for a synchronous standby");
+            } finally {
+                isWriting.set(false);
+                lab.primary().execute("alter system reset synchronous_standby_names", "select pg_reload_conf()");
+            }
+            writes.get();
+        }
+    }
+
     /** A deferred trigger keeps the commit waiting for a lock until the cancellation has been tried. */
     @Test
     void cancellationDoesNotInterruptACommit() throws Exception {

@@ -180,7 +180,9 @@ public final class ChunkCostProbe {
             Sql.execute(connection, "SET LOCAL statement_timeout = " + TIMEOUT.toMillis());
         } else if (connection.getMetaData().getDatabaseProductName().equals("MariaDB")) {
             select = "SET STATEMENT max_statement_time = " + TIMEOUT.toSeconds()
-                    + (runsSubqueriesForEachRow(query) ? ", optimizer_switch = 'semijoin=off,materialization=off'" : "")
+                    + (testsInSingleTableChange(query)
+                            ? ", optimizer_switch = '" + switchesOfSingleTableChange() + "'"
+                            : "")
                     + " FOR SELECT ";
         } else {
             select = "SELECT /*+ MAX_EXECUTION_TIME(" + TIMEOUT.toMillis() + ") */ ";
@@ -219,13 +221,23 @@ public final class ChunkCostProbe {
     }
 
     /**
-     * Before version 11.1, MariaDB runs the subqueries of a single-table {@code DELETE} or {@code UPDATE} once for each
-     * row, although it turns those of a {@code SELECT} into a join. A job that reads its own table, has a key list or
-     * moves rows tests its condition with a {@code SELECT}. A statement with {@code {chunk}} in a subquery is sent as
-     * {@code DELETE t FROM t}, which becomes a join, too.
+     * Returns the switches with which MariaDB plans a {@code SELECT} like a single-table {@code DELETE} or
+     * {@code UPDATE}. Those run each subquery once for each row. Version 11.1 and later turn {@code IN} into a join, but
+     * still not {@code EXISTS}.
      */
-    private boolean runsSubqueriesForEachRow(RowSelection query) throws SQLException {
+    private String switchesOfSingleTableChange() throws SQLException {
         DatabaseMetaData server = connection.getMetaData();
+        return server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion() < 1101
+                ? "semijoin=off,materialization=off"
+                : "exists_to_in=off";
+    }
+
+    /**
+     * Returns whether a single-table {@code DELETE} or {@code UPDATE} tests the condition. A job that reads its own table,
+     * has a key list or moves rows tests its condition with a {@code SELECT}. A statement with {@code {chunk}} in a
+     * subquery is sent as {@code DELETE t FROM t}, which becomes a join.
+     */
+    private boolean testsInSingleTableChange(RowSelection query) {
         ChangeWithWhereClause matching = plan.matching();
         boolean testsWithSelect = query instanceof Select
                 || !plan.reasonToCollectKeysFirst().isEmpty()
@@ -234,10 +246,7 @@ public final class ChunkCostProbe {
         boolean isSentAsJoin = matching == null
                 && query instanceof SqlStatement.Delete
                 && !query.span().source().tokenEquals(query.span().start() + 1, "FROM");
-        return !testsWithSelect
-                && !isSentAsJoin
-                && query.factors().size() == 1
-                && server.getDatabaseMajorVersion() * 100 + server.getDatabaseMinorVersion() < 1101;
+        return !testsWithSelect && !isSentAsJoin && query.factors().size() == 1;
     }
 
     private long countRowsRead() throws SQLException {

@@ -44,7 +44,7 @@ public final class TurnLedger {
     /** The apps that have turns in flight or overdue. */
     private final Set<AppTurns> activeApps = new LinkedHashSet<>();
 
-    private final PrimaryLoad primary = new PrimaryLoad();
+    private final PrimarySessions primary = new PrimarySessions();
     private Window storeWindow = Window.INITIAL;
     private UsualDelay usualDelay = UsualDelay.UNKNOWN;
     private long grantedTurns;

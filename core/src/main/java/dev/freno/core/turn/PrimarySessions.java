@@ -5,7 +5,7 @@ import dev.freno.core.turn.TurnRule.NormalSessions;
 import dev.freno.core.turn.TurnRule.PrimaryLimit;
 
 /** Collects the counts of the application's active sessions on a primary, and keeps the resulting {@link PrimaryLimit}. */
-final class PrimaryLoad {
+final class PrimarySessions {
     /** Without a count for this long, as when the primary rejects the query, the primary limits nothing. */
     private static final double STALE_SECONDS = 3;
 

@@ -17,13 +17,13 @@ import dev.freno.change.plan.JobKind;
 import dev.freno.change.run.CheckpointSetup;
 import dev.freno.change.run.ChunkExecutor;
 import dev.freno.change.run.ChunkExecutor.FailedChunk;
+import dev.freno.change.run.FailureReaction;
 import dev.freno.change.run.FinishedJob;
 import dev.freno.change.run.JobContext;
 import dev.freno.change.run.JobOptions;
 import dev.freno.change.run.JobPhase;
 import dev.freno.change.run.Opening;
 import dev.freno.change.run.Preparing;
-import dev.freno.change.run.Reaction;
 import dev.freno.change.run.Recovering;
 import dev.freno.change.run.SkippedRowsSqlBuilder;
 import dev.freno.change.run.Starting;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a bulk change to a table. Each call of {@link #runNextStep} writes at most one small transaction, so the
- * caller can throttle between the calls. The job's state is its {@link JobPhase}. After an error, {@link Reaction} decides
+ * caller can throttle between the calls. The job's state is its {@link JobPhase}. After an error, {@link FailureReaction} decides
  * what happens, and {@link #react} does it.
  *
  * <p>Not thread-safe.
@@ -123,8 +123,8 @@ public final class ChangeJob implements AutoCloseable {
     private StepResult react(SQLException error) {
         ChunkExecutor chunks = chunks();
         FailedChunk chunk = chunks == null ? null : chunks.takeFailedChunk();
-        Reaction.Place place = findPlaceOfFailure(chunk);
-        Reaction reaction = Reaction.to(error, place);
+        FailureReaction.Place place = findPlaceOfFailure(chunk);
+        FailureReaction reaction = FailureReaction.to(error, place);
         // Keep a connection that works, because a new login fails once the password or token has expired.
         if (reaction.keepsConnection() && phase instanceof JobPhase.Prepared) {
             transactions.rollBackOrDisconnect();
@@ -139,7 +139,8 @@ public final class ChangeJob implements AutoCloseable {
         return switch (reaction) {
             case REPEAT, PLAN_AGAIN, LIST_KEYS -> new StepResult.HousekeepingDone();
             case SHRINK_CHUNK -> shrinkChunk(error, Objects.requireNonNull(chunk));
-            case ALLOW_MORE_TIME -> allowMoreTime(error, place == Reaction.Place.REPEATABLE_COMMIT ? null : chunk);
+            case ALLOW_MORE_TIME ->
+                allowMoreTime(error, place == FailureReaction.Place.REPEATABLE_COMMIT ? null : chunk);
             case PASS_LOCKED_ROWS -> passLockedRows(error, chunk);
             case RETRY, RECONNECT, FAIL -> reportFailure(error);
             case FAIL_IN_DOUBT ->
@@ -147,15 +148,15 @@ public final class ChangeJob implements AutoCloseable {
         };
     }
 
-    private Reaction.Place findPlaceOfFailure(@Nullable FailedChunk chunk) {
+    private FailureReaction.Place findPlaceOfFailure(@Nullable FailedChunk chunk) {
         if (transactions.isCommitInDoubt()) {
             return chunks() == null || prepared().job().mayRepeatDoubtfulChunk()
-                    ? Reaction.Place.REPEATABLE_COMMIT
-                    : Reaction.Place.UNREPEATABLE_COMMIT;
+                    ? FailureReaction.Place.REPEATABLE_COMMIT
+                    : FailureReaction.Place.UNREPEATABLE_COMMIT;
         }
         return chunk != null && context.size().canShrinkAfterTimeout(chunk.time())
-                ? Reaction.Place.SHRINKABLE_CHUNK
-                : Reaction.Place.OTHER_STATEMENT;
+                ? FailureReaction.Place.SHRINKABLE_CHUNK
+                : FailureReaction.Place.OTHER_STATEMENT;
     }
 
     /**

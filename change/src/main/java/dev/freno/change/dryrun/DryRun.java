@@ -15,7 +15,7 @@ import dev.freno.change.guard.PlannedJob;
 import dev.freno.change.guard.TriggerConfirmation;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.run.SlowChunkCauses;
-import dev.freno.change.run.SlowChunks;
+import dev.freno.change.run.SlowChunkNotices;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.session.LockHolders;
 import dev.freno.change.session.TransactionRunner;
@@ -59,7 +59,7 @@ public final class DryRun {
     private final ChangePlan plan;
     private final TableKey key;
     private final ChunkSize size;
-    private final SlowChunks slowChunks;
+    private final SlowChunkNotices slowChunks;
     private final Set<String> warnings = new LinkedHashSet<>();
     private @Nullable LargeValues largeValues;
     private List<TableRowCount> tables;
@@ -70,7 +70,7 @@ public final class DryRun {
     /** The error of the latest chunk that was left out because of a lock; null if there was none. */
     private @Nullable SQLException lockTimeout;
 
-    private DryRun(TransactionRunner transactions, ChangePlan plan, ChunkSize size, SlowChunks slowChunks) {
+    private DryRun(TransactionRunner transactions, ChangePlan plan, ChunkSize size, SlowChunkNotices slowChunks) {
         this.size = size;
         this.slowChunks = slowChunks;
         this.transactions = transactions;
@@ -86,7 +86,7 @@ public final class DryRun {
             PlannedJob planned,
             String refusalIfStillMatching,
             ChunkSize size,
-            SlowChunks slowChunks)
+            SlowChunkNotices slowChunks)
             throws SQLException {
         try {
             return new DryRun(transactions, planned.plan(), size, slowChunks).run(refusalIfStillMatching);

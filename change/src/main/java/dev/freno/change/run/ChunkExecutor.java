@@ -44,7 +44,7 @@ public final class ChunkExecutor {
     private final ChunkTransaction writer;
     private final @Nullable TableReloadDetector detector;
     private final ChunkSize size;
-    private final SlowChunks slowChunks;
+    private final SlowChunkNotices slowChunks;
     private final TouchedKeys touched;
     private final ChangePlan plan;
 

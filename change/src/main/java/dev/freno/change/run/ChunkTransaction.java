@@ -57,7 +57,7 @@ final class ChunkTransaction {
     /** Null until a chunk needs them. */
     private @Nullable ChunkLocks locks;
 
-    /** The result of {@link ErrorHandlers#maySwallowErrors}; null until it is needed. */
+    /** The result of {@link ErrorSwallowingSql#maySwallowErrors}; null until it is needed. */
     private @Nullable Boolean maySwallowErrors;
 
     private boolean hasLockTimeout = true;
@@ -171,7 +171,7 @@ final class ChunkTransaction {
 
     private boolean maySwallowErrors(Connection connection) throws SQLException {
         if (maySwallowErrors == null) {
-            maySwallowErrors = ErrorHandlers.maySwallowErrors(connection, transactions.dialect(), plan);
+            maySwallowErrors = ErrorSwallowingSql.maySwallowErrors(connection, transactions.dialect(), plan);
         }
         return maySwallowErrors;
     }

@@ -14,7 +14,7 @@ public record JobContext(
         JobOptions options,
         TransactionRunner transactions,
         ChunkSize size,
-        SlowChunks slowChunks,
+        SlowChunkNotices slowChunks,
         TouchedKeys touchedKeys,
         EarlierJobs earlierJobs,
         Consumer<String> notices) {
@@ -23,7 +23,7 @@ public record JobContext(
                 options,
                 transactions,
                 new ChunkSize(options.chunkTime(), options.fixedChunkRows()),
-                new SlowChunks(transactions, notices),
+                new SlowChunkNotices(transactions, notices),
                 new TouchedKeys(),
                 new EarlierJobs(),
                 notices);

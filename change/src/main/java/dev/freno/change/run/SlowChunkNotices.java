@@ -9,15 +9,15 @@ import java.sql.SQLException;
 import java.util.function.Consumer;
 
 /** Tells the user about slow chunks, in a job and in a dry run, and names their likely cause once. Not thread-safe. */
-public final class SlowChunks {
+public final class SlowChunkNotices {
     private static final String GENERAL_CAUSES =
-            "Large values, an overloaded server, or dead rows that an old transaction" + " keeps can cause that.";
+            "Large values, an overloaded server, or dead rows that an old transaction keeps can cause that.";
 
     private final TransactionRunner transactions;
     private final Consumer<String> notices;
     private boolean hasExplained;
 
-    public SlowChunks(TransactionRunner transactions, Consumer<String> notices) {
+    public SlowChunkNotices(TransactionRunner transactions, Consumer<String> notices) {
         this.transactions = transactions;
         this.notices = notices;
     }

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ReactionTest {
+class FailureReactionTest {
     @ParameterizedTest(name = "{0} in {3}")
     @CsvSource({
         "statement timeout, 57014, 0, SHRINKABLE_CHUNK, SHRINK_CHUNK",
@@ -24,7 +24,8 @@ class ReactionTest {
         "duplicate key, 23505, 0, UNREPEATABLE_COMMIT, FAIL"
     })
     void errorAndItsPlaceDecideTheReaction(
-            String error, String state, int code, Reaction.Place place, Reaction expected) {
-        assertThat(Reaction.to(new SQLException(error, state, code), place)).isEqualTo(expected);
+            String error, String state, int code, FailureReaction.Place place, FailureReaction expected) {
+        assertThat(FailureReaction.to(new SQLException(error, state, code), place))
+                .isEqualTo(expected);
     }
 }

@@ -10,7 +10,7 @@ import java.sql.SQLException;
  * What a job does about a failed step. {@link #to} decides, and {@code ChangeJob.react} carries the reaction out. Each
  * reaction rolls the step's transaction back first, and each one with a pause also halves the next chunk.
  */
-public enum Reaction {
+public enum FailureReaction {
     /** Repeats the chunk at once, with the same size, for example because its snapshot was outdated. */
     REPEAT,
 
@@ -64,7 +64,7 @@ public enum Reaction {
     }
 
     /** Returns the reaction to an error. A pure function. */
-    public static Reaction to(SQLException error, Place place) {
+    public static FailureReaction to(SQLException error, Place place) {
         if (error instanceof RepeatChunkException) {
             return REPEAT;
         }

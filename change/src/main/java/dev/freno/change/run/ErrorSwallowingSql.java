@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * of a trigger or function. Such a handler would also swallow the errors that only freno causes, with its short lock
  * timeout or with {@code REPEATABLE READ}, and would silently skip a write for which the plain statement waits.
  */
-final class ErrorHandlers {
+final class ErrorSwallowingSql {
     /**
      * Finds a function that may catch errors, if the job names it, or if the job can fire a trigger. The parameters are
      * the job's tables and its text.
@@ -37,7 +37,7 @@ final class ErrorHandlers {
             "SELECT 1 FROM information_schema.routines WHERE routine_schema <> 'sys'"
                     + " AND LOCATE(LOWER(routine_name), LOWER(?)) > 0 LIMIT 1";
 
-    private ErrorHandlers() {}
+    private ErrorSwallowingSql() {}
 
     static boolean maySwallowErrors(Connection connection, Dialect dialect, ChangePlan plan) throws SQLException {
         String text = plan.statements().stream().map(SqlTemplate::toString).collect(Collectors.joining("\n"));

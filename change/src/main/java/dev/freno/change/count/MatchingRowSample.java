@@ -57,6 +57,7 @@ public final class MatchingRowSample {
                 : remainingRows == null
                         ? Sql.Condition.TRUE
                         : plan.key().of(matching.alias()).chunkCondition(remainingRows);
+        Dialect.of(connection).disableParallelWorkers(connection);
         return new MatchingRowSample(connection, plan.key(), matching, remaining).countOrSample();
     }
 

@@ -18,7 +18,8 @@
  *
  * <p>{@link JobTestCaseGenerator} generates a test case, {@link JobTestCaseRunner} executes the case, and {@link BulkJobVerifier} verifies
  * each step. The other {@link TestJobKind kinds of jobs} are each a {@link Scenario} with tables of its own, which
- * {@link ScenarioRun} compares with the plain statement at the job's end. Only {@link StepwiseJobRunner} imports the implementation of {@code freno change}.
+ * {@link ScenarioRun} compares with the plain statement at the job's end. Only {@link StepwiseJobRunner} and
+ * {@code BackgroundChangeRun} import the implementation of {@code freno change}.
  *
  * <h2>The other kinds, for {@code --kind}</h2>
  *

@@ -107,7 +107,10 @@ public final class WhatIfCommand extends NodeCommand.AnswerPrintingCommand {
                 Duration.ZERO);
     }
 
-    /** Returns the 99th percentile of the metric's recorded values above 0, rounded up to two significant digits. */
+    /**
+     * Returns the 99th percentile of the metric's recorded values above 0, rounded up to two significant digits. Each
+     * value is the highest of ten seconds.
+     */
     private String suggestThreshold(NodeClient node, StoreArgument target, String name) throws IOException {
         List<Double> values = new ArrayList<>();
         long to = Math.ceilDiv(Instant.now().toEpochMilli(), STEP_MILLIS) * STEP_MILLIS;

@@ -4,8 +4,8 @@
  * rules. The subpackages {@code raft} and {@code mysql} implement it for several nodes.
  *
  * <p>For example, an operator throttles the app {@code archive}. The leader passes that command to
- * {@code Group.submit}, which stores it durably and returns {@code Committed}. Every node then finds the throttle in
- * {@code Group.rules()}, so the throttle stays in force if the leader fails and another node is elected.
+ * {@code Group.submitCommand}, which stores it durably and returns {@code Committed}. Every node then finds the
+ * throttle in {@code Group.rules()}, so the throttle stays in force if the leader fails and another node is elected.
  */
 @NullMarked
 package dev.freno.server.group;

@@ -11,6 +11,8 @@ import java.util.Arrays;
 /**
  * The first packet from a MySQL server, read ahead of the driver. {@code mysql} encrypts a session if this packet
  * offers TLS ({@code ssl-mode=PREFERRED}). The driver has no such mode, so freno chooses a mode for each connection.
+ * Trying TLS and reconnecting would abort a handshake for each session, which counts towards
+ * {@code max_connect_errors}.
  */
 public final class MySqlGreeting {
     private static final int HEADER_BYTES = 4;

@@ -3,7 +3,7 @@
  * in a group of three nodes:
  *
  * <ol>
- *   <li>{@code RaftGroup.submit} accepts the command on the leader, and {@code RaftCommandSubmitter} has Ratis append
+ *   <li>{@code RaftGroup.submitCommand} accepts the command on the leader, and {@code RaftCommandSubmitter} has Ratis append
  *       it to the logs of all members.
  *   <li>When two nodes have the entry on disk, each node's {@code RulesStateMachine} applies it to the rules, and the
  *       operator gets the response.

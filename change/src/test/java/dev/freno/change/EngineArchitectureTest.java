@@ -66,8 +66,7 @@ class EngineArchitectureTest {
     @Test
     void everyPlanHasPassedTheChecks() {
         assertThat(findCallers("plan.ChangePlan", "<init>")).containsExactly("JobPlanner");
-        // JobResolver only checks a statement that freno is about to suggest, and makes no plan of it.
-        assertThat(findCallers("plan.check.JobChecks", "checkJob")).containsOnly("JobPlanner", "JobResolver");
+        assertThat(findCallers("plan.check.JobChecks", "checkJob")).containsExactly("JobPlanner");
     }
 
     /** A check that is called where one form of a job is read is missing from the other forms. */

@@ -3,7 +3,7 @@ package dev.freno.lab;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -65,8 +65,12 @@ public final class FreePorts {
                 && canBind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     }
 
+    /**
+     * Binds without listening. A listener would briefly block the port for the thread that has been given it, also after
+     * being closed, if a process that is just starting has inherited the listener.
+     */
     private static boolean canBind(InetSocketAddress address) {
-        try (ServerSocket socket = new ServerSocket()) {
+        try (Socket socket = new Socket()) {
             socket.setReuseAddress(true);
             socket.bind(address);
             return true;

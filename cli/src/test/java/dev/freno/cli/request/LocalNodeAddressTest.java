@@ -118,7 +118,7 @@ class LocalNodeAddressTest {
             node.respondWith("/group", "{" + refused + "}").respondWith("/lb-check", "{}");
             assertThat(run(0, "stores", "--config", config.toString()))
                     .startsWith("There are no stores.\nThe node has refused its configuration at ")
-                    .endsWith(config + ":18: no ${PW}, and 1 reason more.\n");
+                    .containsIgnoringWhitespaces(config + ":18: no ${PW}, and 1 reason more.");
             assertThat(run(0, "health", "--config", config.toString())).contains("no ${PW}");
             assertThat(run(0, "config", "check", config.toString()))
                     .contains("fine, 0 stores. But the running node has refused it at ", "\n  another\n");

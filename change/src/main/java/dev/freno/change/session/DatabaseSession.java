@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class DatabaseSession extends ForwardingConnection permits MySqlSession, PostgreSqlSession {
     private static final String TRANSACTION_ROLLBACK = "40000";
     private static final String QUERY_INTERRUPTED = "70100";
+    private static final String CONNECTION_DOES_NOT_EXIST = "08003";
     private static final int BRIEF_TIMEOUT_MILLIS = 5_000;
 
     /**
@@ -250,6 +252,15 @@ public abstract sealed class DatabaseSession extends ForwardingConnection permit
             isEndingTransaction = true;
         }
         endTransaction(super::commit);
+    }
+
+    /** MariaDB's driver reports a closed connection here as a syntax error, which would end the job without a new login. */
+    @Override
+    public final void setNetworkTimeout(Executor executor, int millis) throws SQLException {
+        if (isClosed()) {
+            throw new SQLTransientConnectionException("the connection was lost", CONNECTION_DOES_NOT_EXIST);
+        }
+        super.setNetworkTimeout(executor, millis);
     }
 
     @Override

@@ -433,4 +433,20 @@ class ServerRolesIT {
                 .map(MetricQuery::text)
                 .containsExactly("select 0");
     }
+
+    /** Regression: if an optional query had met the lost connection first, the job ended instead of logging in again. */
+    @Test
+    void transactionOnALostConnectionFailsWithAPassingError() throws SQLException {
+        try (JobSessions sessions = WatchedSessions.withoutWatcher(database("job:secret", lab.primary()));
+                Connection session = sessions.open()) {
+            sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE);
+            session.unwrap(org.mariadb.jdbc.Connection.class).close();
+
+            assertThatExceptionOfType(SQLException.class)
+                    .isThrownBy(
+                            () -> sessions.prepareTransaction(session, JobConnectionFactory.TransactionPurpose.CHANGE))
+                    .matches(error -> SqlFailure.of(error).kind() == SqlFailure.Kind.PASSING)
+                    .withMessage("the connection was lost");
+        }
+    }
 }

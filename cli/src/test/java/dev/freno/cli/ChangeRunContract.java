@@ -402,9 +402,11 @@ abstract class ChangeRunContract {
                     isPostgres
                             ? "select count(*) from pg_locks where not granted"
                             : "select count(*) from information_schema.processlist where state = 'User lock'")) {
-                // MySQL's event scheduler counts as a running thread.
-                assertThat(counter.countActiveOfApplication(sql -> Sql.queryLastColumn(sampler, sql)))
-                        .isBetween(42, 43);
+                // MySQL's event scheduler counts as a running thread, and at times so does another background thread.
+                Eventually.eventually(
+                        Eventually.DEFAULT_TIMEOUT,
+                        () -> assertThat(counter.countActiveOfApplication(sql -> Sql.queryLastColumn(sampler, sql)))
+                                .isBetween(42, 43));
                 assertThat(counter.countWaiting(sql -> Sql.queryLastColumn(sampler, sql)))
                         .isEqualTo(42);
             }

@@ -178,6 +178,11 @@ final class StartupParameterFilter implements PostgresSessions.SocketSource<Data
         }
 
         @Override
+        public String getApplicationProtocol() {
+            return socket.getApplicationProtocol();
+        }
+
+        @Override
         public SSLParameters getSSLParameters() {
             return socket.getSSLParameters();
         }

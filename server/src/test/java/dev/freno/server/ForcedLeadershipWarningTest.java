@@ -18,7 +18,7 @@ class ForcedLeadershipWarningTest {
     }
 
     private static void close(Vertx vertx) {
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        VertxCleanup.close(vertx);
     }
 
     @Test

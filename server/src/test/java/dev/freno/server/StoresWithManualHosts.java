@@ -139,6 +139,6 @@ public final class StoresWithManualHosts implements AutoCloseable {
         stores.values().forEach(store -> store.served().stop());
         threads.close();
         fetcher.close();
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        VertxCleanup.close(vertx);
     }
 }

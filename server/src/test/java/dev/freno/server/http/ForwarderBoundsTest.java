@@ -2,6 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.NodeConfig;
@@ -53,7 +54,7 @@ class ForwarderBoundsTest {
     void stop() {
         forwarder.close();
         leader.close();
-        TestNode.await(vertx.close());
+        VertxCleanup.close(vertx);
     }
 
     private <T> T onLoop(Supplier<T> work) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.FreePorts;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
@@ -54,7 +55,7 @@ class PeerQueryClientTest {
         for (AutoCloseable part : running) {
             part.close();
         }
-        TestNode.await(vertx.close());
+        VertxCleanup.close(vertx);
     }
 
     private static MemberStatus member(String name, @Nullable InstanceKey http, boolean self) {

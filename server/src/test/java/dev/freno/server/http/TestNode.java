@@ -4,6 +4,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
 import dev.freno.server.Features;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.access.AccessControl;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.ConfigFixture;
@@ -323,6 +324,6 @@ public final class TestNode implements AutoCloseable {
         await(stop());
         features.close();
         counters.close();
-        await(vertx.close());
+        VertxCleanup.close(vertx);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.server.CapturedLog;
+import dev.freno.server.VertxCleanup;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServer;
@@ -41,7 +42,7 @@ class HttpFetcherLogTest {
             }
             assertThat(log.lines()).isEmpty();
         } finally {
-            await(vertx.close());
+            VertxCleanup.close(vertx);
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.lab.Eventually;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.net.HttpFetcher.FetchedResponse;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -37,7 +38,7 @@ class HttpFetcherTest {
     @AfterEach
     void close() throws Exception {
         fetcher.close();
-        await(vertx.close());
+        VertxCleanup.close(vertx);
     }
 
     private static <T> T await(Future<T> future) throws Exception {

@@ -8,6 +8,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.Eventually;
 import dev.freno.server.CapturedLog;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.sources.HaProxyDiscovery.HaProxyStatsFetcher;
 import io.vertx.core.Vertx;
@@ -43,7 +44,7 @@ class HaProxyDiscoveryTest extends HostDiscoverySourceContract {
     @Override
     protected void close() {
         super.close();
-        FakeHaProxy.await(vertx.close());
+        VertxCleanup.close(vertx);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.net.FetchException;
 import io.vertx.core.Vertx;
@@ -50,7 +51,7 @@ class HaProxyInventoryFuzzTest {
                         .isTrue();
             }
         }
-        FakeHaProxy.await(vertx.close());
+        VertxCleanup.close(vertx);
     }
 
     private static HostDiscoverySource source(HostDiscoveryFactory sources, URI... addresses) {

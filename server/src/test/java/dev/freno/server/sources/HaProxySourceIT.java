@@ -12,6 +12,7 @@ import dev.freno.lab.HaProxyConfig;
 import dev.freno.lab.HaProxyConfig.Server;
 import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.Program;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.net.FetchException;
@@ -48,7 +49,7 @@ class HaProxySourceIT {
 
     @AfterEach
     void close() {
-        FakeHaProxy.await(vertx.close());
+        VertxCleanup.close(vertx);
     }
 
     private static Server unchecked(String name) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.http.ManualMoments;
 import dev.freno.server.net.FetchException;
@@ -88,7 +89,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
         public void close() {
             becomeUnreachable();
             fetcher.close();
-            await(vertx.close());
+            VertxCleanup.close(vertx);
         }
     }
 

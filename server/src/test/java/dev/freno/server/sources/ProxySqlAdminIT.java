@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.sources.ProxySqlAdmin.ConnectionPoolTable;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer;
@@ -35,7 +36,7 @@ class ProxySqlAdminIT {
     @AfterEach
     void close() {
         sources.close();
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        VertxCleanup.close(vertx);
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.CapturedLog;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.net.FetchException;
@@ -50,7 +51,7 @@ class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     @AfterEach
     void closeSources() {
         sources.close();
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        VertxCleanup.close(vertx);
         relay.close();
         table.close();
     }

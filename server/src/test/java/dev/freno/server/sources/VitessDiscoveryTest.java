@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.net.HttpFetcher;
 import io.vertx.core.Future;
@@ -80,7 +81,7 @@ class VitessDiscoveryTest extends HostDiscoverySourceContract {
         public void close() {
             becomeUnreachable();
             fetcher.close();
-            await(vertx.close());
+            VertxCleanup.close(vertx);
         }
     }
 

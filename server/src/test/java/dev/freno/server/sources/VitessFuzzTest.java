@@ -9,6 +9,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.Eventually;
 import dev.freno.server.InputFuzzer;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.FetchException;
@@ -208,7 +209,7 @@ class VitessFuzzTest {
             }
             assertThat(events).isNotEmpty();
         } finally {
-            vertx.close().toCompletionStage().toCompletableFuture().get(60, SECONDS);
+            VertxCleanup.close(vertx);
         }
     }
 

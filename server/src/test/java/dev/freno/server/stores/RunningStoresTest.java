@@ -15,6 +15,7 @@ import dev.freno.core.store.StoreSpec.CheckPolicy;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
@@ -210,7 +211,7 @@ class RunningStoresTest {
         threads.close();
         sources.close();
         fetcher.close();
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        VertxCleanup.close(vertx);
     }
 
     /**

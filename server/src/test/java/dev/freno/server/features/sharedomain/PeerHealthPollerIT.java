@@ -8,6 +8,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
 import dev.freno.server.CapturedLog;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.group.HealthyNodesAndDomainLeaders;
 import dev.freno.server.net.HttpFetcher;
@@ -45,7 +46,7 @@ class PeerHealthPollerIT {
     @AfterEach
     void close() {
         fetcher.close();
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        VertxCleanup.close(vertx);
     }
 
     private void peer(String domain, Handler<HttpServerRequest> handler) {

@@ -6,6 +6,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.LabCertificates;
 import dev.freno.server.CapturedLog;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.GroupSecret;
@@ -44,7 +45,7 @@ class ShareDomainAccessTest {
     @AfterEach
     void close() {
         fetcher.close();
-        TestNode.await(vertx.close());
+        VertxCleanup.close(vertx);
         there.close();
     }
 

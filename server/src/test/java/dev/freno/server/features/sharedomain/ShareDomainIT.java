@@ -23,6 +23,7 @@ import dev.freno.server.CapturedLog;
 import dev.freno.server.FrenoServer;
 import dev.freno.server.LocalNode;
 import dev.freno.server.StoresWithManualHosts;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupStatus;
@@ -134,7 +135,7 @@ class ShareDomainIT {
             there.close();
         }
         fetcher.close();
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        VertxCleanup.close(vertx);
         SharedTestCluster.reset();
     }
 

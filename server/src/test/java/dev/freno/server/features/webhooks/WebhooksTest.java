@@ -18,6 +18,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.Eventually;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.Secret;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventEntry;
@@ -130,7 +131,7 @@ class WebhooksTest {
     void stop() {
         webhooks.close();
         receiver.stop(0);
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        VertxCleanup.close(vertx);
     }
 
     private void publishEvent(Event event) {

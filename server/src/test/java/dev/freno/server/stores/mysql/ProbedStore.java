@@ -14,6 +14,7 @@ import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.Eventually;
+import dev.freno.server.VertxCleanup;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.StoreConfig;
@@ -260,7 +261,7 @@ final class ProbedStore implements AutoCloseable {
         store.stop();
         threads.close();
         fetcher.close();
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        VertxCleanup.close(vertx);
     }
 
     private final class ReadingRecorder implements StoreListener {

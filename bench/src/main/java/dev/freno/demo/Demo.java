@@ -53,7 +53,7 @@ final class Demo implements AutoCloseable {
 
     Map<DemoStep, RunResult> runSteps() throws IOException, SQLException, InterruptedException, ExecutionException {
         terminal.printLine("");
-        terminal.printLine("The charts show the replica's lag where it is above freno's threshold of 1 s.");
+        terminal.printLine("The charts show the replica's lag. freno's threshold is 1 s.");
         terminal.printLine("During each run, freno's page is at http://127.0.0.1:" + port + "/");
         Map<DemoStep, RunResult> results = new EnumMap<>(DemoStep.class);
         for (DemoStep step : DemoStep.values()) {

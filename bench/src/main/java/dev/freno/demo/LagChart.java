@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 
 /**
  * Draws replication lag over time as a bar chart of characters. All runs drawn by one instance share the same scales,
- * so that the runs can be compared. Bars appear only where the lag exceeded the threshold; elsewhere the threshold line
- * is visible. Immutable.
+ * so that the runs can be compared. Bars are red above the threshold and green below it. The threshold line is visible
+ * where no bar covers it. Immutable.
  */
 final class LagChart {
     /** Block characters for the top of a bar, indexed by their height in eighths of a line. */
@@ -70,22 +70,24 @@ final class LagChart {
     private String renderRow(int row, double[] heights) {
         StringBuilder line = new StringBuilder();
         StringBuilder run = new StringBuilder();
-        boolean over = false;
+        Colour colour = Colour.YELLOW;
         for (double height : heights) {
-            int eighths = height <= threshold ? 0 : (int) Math.round((height / top * rows - row) * 8);
-            if (over != eighths > 0) {
-                line.append(colourize(over, run));
+            int eighths = (int) Math.round((height / top * rows - row) * 8);
+            Colour barColour = height > threshold ? Colour.RED : Colour.GREEN;
+            Colour next = eighths > 0 ? barColour : Colour.YELLOW;
+            if (next != colour) {
+                line.append(colourize(colour, run));
                 run.setLength(0);
-                over = !over;
+                colour = next;
             }
-            run.append(over ? EIGHTHS.charAt(Math.min(8, eighths)) : row == thresholdRow() ? '╌' : ' ');
+            run.append(eighths > 0 ? EIGHTHS.charAt(Math.min(8, eighths)) : row == thresholdRow() ? '╌' : ' ');
         }
-        return line.append(colourize(over, run)).toString();
+        return line.append(colourize(colour, run)).toString();
     }
 
-    private String colourize(boolean over, StringBuilder run) {
+    private String colourize(Colour colour, StringBuilder run) {
         String text = run.toString();
-        return text.isBlank() ? text : painter.apply(over ? Colour.RED : Colour.YELLOW, text);
+        return text.isBlank() ? text : painter.apply(colour, text);
     }
 
     /** Returns two text lines: the time axis and its labels. */

@@ -17,9 +17,9 @@ public final class MySqlSessionKind extends SessionKind {
     private static final String CONNECTION_EXCEPTION = "08";
     private static final int CONNECTION_KILLED_IN_MARIADB = 1927;
 
-    /** What JDBC does not offer. The command implements it, because the engine depends on no driver. */
+    /** Driver operations that JDBC lacks. The command implements them, because the engine depends on no driver. */
     public interface Driver {
-        /** Returns null behind a proxy that numbers its sessions itself. */
+        /** Identifies the connection's session on the server; null behind a proxy that has its own session ids. */
         @Nullable KillTarget identify(Connection connection) throws SQLException;
 
         /** Closes a connection without sending {@code KILL}, while another thread waits for a statement. */

@@ -20,7 +20,7 @@ final class JobWaits {
     private static final long SLICE_NANOS = Duration.ofMillis(50).toNanos();
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE / 4);
 
-    /** What the job's thread does while it has no chunk to change. */
+    /** Callbacks that run on the job's thread before and during a wait. */
     interface Chores {
         default void beforeWait() {}
 

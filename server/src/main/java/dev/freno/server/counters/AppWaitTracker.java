@@ -40,7 +40,7 @@ final class AppWaitTracker {
     private long silentMillis;
     private long grantedTurns;
 
-    /** What one sample has found of an app. */
+    /** An app's latest verdict, turns and held checks at the time of one sample. */
     static final class Observation {
         @Nullable CheckVerdict latestVerdict;
 

@@ -5,7 +5,7 @@ import dev.freno.client.Answer;
 import java.time.Duration;
 import java.util.List;
 
-/** Formats the last line of a run: what it has changed, and why it took as long as it did. */
+/** Formats the last line of a run: the changed rows, the duration, and the causes of waiting. */
 record RunSummary(RunStatus status) {
     /** The summary leaves out waits that are shorter than this. */
     private static final long SHOWN_WAIT_MILLIS = 100;

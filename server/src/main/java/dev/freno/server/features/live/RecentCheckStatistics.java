@@ -163,7 +163,7 @@ final class RecentCheckStatistics {
                 }));
     }
 
-    /** Records what the apps are doing, including those whose first check still waits for its answer. */
+    /** Records the workers of each active app, including apps whose first check is not yet answered. */
     void recordAppsAtWork(Map<StoreKey, List<AppAtWork>> atWork) {
         apps.values().forEach(stores -> stores.values().forEach(tally -> tally.work = null));
         atWork.forEach((store, all) -> all.forEach(work -> checkCountsFor(work.app(), store).work = work));

@@ -143,8 +143,9 @@ final class TurnRule {
             return new Window(size, INITIAL.backlogAt, spacing, nextGrantAt);
         }
 
+        /** A grant that came early, because this window did not apply, leaves no debt for later grants. */
         Window afterGrant(double now) {
-            return new Window(size, backlogAt, spacing, Math.max(nextGrantAt, now - CATCH_UP_SECONDS) + spacing);
+            return new Window(size, backlogAt, spacing, Math.clamp(nextGrantAt, now - CATCH_UP_SECONDS, now) + spacing);
         }
 
         /**

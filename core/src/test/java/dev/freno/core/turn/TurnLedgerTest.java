@@ -60,6 +60,25 @@ class TurnLedgerTest {
     }
 
     @Test
+    void turnsWithoutReplicasDoNotDelayTheTurnsAfterAReplicaHasReturned() {
+        // Each grant moved the time of the next grant further ahead, so the app waited for minutes.
+        countChunks(_ -> 0.1);
+        ledger.endTurn("w1", 260);
+        ledger.recordLag(0, 1, 260.6);
+        assertThat(app.window.spacing()).isPositive();
+
+        ledger.recordNoReplicas();
+        for (int turn = 0; turn < 10_000; turn++) {
+            ledger.grantTurn(app, "w1", 261 + turn / 1000.0);
+        }
+        ledger.endTurn("w1", 271);
+        ledger.recordNoReplicas();
+        ledger.recordLag(0, 1, 272);
+
+        assertThat(ledger.requestRoom(app, 272)).isEqualTo(TurnLimit.NONE);
+    }
+
+    @Test
     void newAppDoesNotWaitForTheUnendedTurnsOfAnotherApp() {
         // Two silent workers filled the window of a healthy store for more than a second.
         ledger.recordLag(0, 1, 0);

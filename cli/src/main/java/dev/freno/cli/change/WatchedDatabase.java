@@ -1,7 +1,6 @@
 package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
-import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.Privilege;
 import dev.freno.cli.watch.PrimaryCheck;
 import dev.freno.cli.watch.Replicas;
@@ -67,8 +66,9 @@ final class WatchedDatabase implements AutoCloseable {
         this.options = options;
         this.print = print;
         this.seededStore = new SeededStore(database, List.of(database.url().server()), options);
-        boolean canReadPosition =
-                !isMySql() || options.ignoresReplicas() || Database.canReadReplicationPosition(session);
+        boolean canReadPosition = !seededStore.restrictsReplicationPosition(session)
+                || options.ignoresReplicas()
+                || Database.canReadReplicationPosition(session);
         this.missingPrivilege =
                 canReadPosition ? null : describeMissingPrivilege(database.url().server(), session);
         // The lag of Aurora's readers does not depend on any position.
@@ -180,7 +180,7 @@ final class WatchedDatabase implements AutoCloseable {
      */
     private void requireReplicationStatusPrivilege(Connection session, List<InstanceKey> replicas)
             throws IOException, SQLException {
-        if (replicas.isEmpty() || !isMySql() || Database.isMariaDb(session)) {
+        if (replicas.isEmpty() || !seededStore.restrictsReplicationPosition(session)) {
             return;
         }
         if (missingPrivilege != null) {
@@ -193,10 +193,6 @@ final class WatchedDatabase implements AutoCloseable {
                 }
             }
         }
-    }
-
-    private boolean isMySql() {
-        return database.url().kind() == DatabaseUrl.DatabaseProduct.MYSQL;
     }
 
     private String describeMissingPrivilege(InstanceKey server, Connection connection) throws SQLException {

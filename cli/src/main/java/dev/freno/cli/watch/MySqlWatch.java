@@ -42,6 +42,11 @@ record MySqlWatch(Database database, ReplicaWatchOptions options) implements Dat
     }
 
     @Override
+    public boolean restrictsReplicationPosition(Connection session) throws SQLException {
+        return !Database.isMariaDb(session);
+    }
+
+    @Override
     public StoreDefinition addServiceMetrics(StoreDefinition store) {
         return store.withMetric("lag").withLoadMetricWhileNoReplicaCounts();
     }

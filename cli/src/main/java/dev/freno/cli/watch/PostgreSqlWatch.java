@@ -37,6 +37,11 @@ record PostgreSqlWatch(Database database, ReplicaWatchOptions options) implement
     }
 
     @Override
+    public boolean restrictsReplicationPosition(Connection session) {
+        return false;
+    }
+
+    @Override
     public StoreDefinition addServiceMetrics(StoreDefinition store) {
         return options.replicas().isEmpty()
                 ? store.withMetric("standbys", "MetricQuery", "standbys-until-skipped")

@@ -12,6 +12,8 @@ import dev.freno.server.config.StoreConfig;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.replication.KnownClusterFile;
 import dev.freno.server.sources.replication.ReplicationDiscovery;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -90,6 +92,11 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
             definition.withTurns(options.turns());
         }
         return watch().addServiceMetrics(definition);
+    }
+
+    /** See {@link DatabaseWatch#restrictsReplicationPosition}. */
+    public boolean restrictsReplicationPosition(Connection session) throws SQLException {
+        return watch().restrictsReplicationPosition(session);
     }
 
     private DatabaseWatch watch() {

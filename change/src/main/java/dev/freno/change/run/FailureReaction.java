@@ -20,7 +20,7 @@ public enum FailureReaction {
     /** Starts again with a key list, because an unknown trigger changes what the condition reads. */
     LIST_KEYS,
 
-    /** After a statement timeout: repeats the chunk at once, with a tenth of its rows, and at most 100. */
+    /** After a statement timeout: repeats the chunk without a pause, with a tenth of its rows, and at most 100. */
     SHRINK_CHUNK,
 
     /**
@@ -46,7 +46,7 @@ public enum FailureReaction {
 
     /** Where a step has failed. */
     public enum Place {
-        /** In a chunk that would be quicker with fewer rows. */
+        /** In a chunk that would be quicker with fewer rows, according to {@code ChunkSize.canShrinkAfterTimeout}. */
         SHRINKABLE_CHUNK,
 
         /** In a chunk of one row or with a high fixed cost, or in a step that is no chunk. */

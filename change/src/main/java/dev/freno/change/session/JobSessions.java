@@ -37,19 +37,19 @@ public final class JobSessions implements JobConnectionFactory, AutoCloseable {
      * Prepares the sessions without connecting.
      *
      * @param jobComment an SQL comment that begins each statement; can be empty
-     * @param chunkTimeout the timeout for a chunk's statement, without lock waits
+     * @param statementTimeout the timeout for a chunk's statement, without lock waits
      * @param clock a monotonic clock in nanoseconds
      */
     public JobSessions(
             SqlCall<Connection> login,
             SessionKind kind,
             String jobComment,
-            Duration chunkTimeout,
+            Duration statementTimeout,
             Duration lockTimeout,
             LongSupplier clock) {
         this.login = login;
         this.kind = kind;
-        this.timeouts = new Timeouts(chunkTimeout, kind.roundLockTimeout(lockTimeout));
+        this.timeouts = new Timeouts(statementTimeout, kind.roundLockTimeout(lockTimeout));
         this.kills = new KilledSessionDetector(kind, clock);
         this.settings = new DatabaseSession.Settings(jobComment, clock, kills::onFailure);
     }

@@ -42,20 +42,20 @@ final class Timeouts {
         }
     }
 
-    private final Duration chunkTimeout;
+    private final Duration statementTimeout;
     private final Duration lockTimeout;
     private int doublings;
     private int successfulChunks;
 
-    Timeouts(Duration chunkTimeout, Duration lockTimeout) {
-        this.chunkTimeout = chunkTimeout;
+    Timeouts(Duration statementTimeout, Duration lockTimeout) {
+        this.statementTimeout = statementTimeout;
         this.lockTimeout = lockTimeout;
     }
 
     OfTransaction forPurpose(TransactionPurpose purpose) {
         Duration work =
                 switch (purpose) {
-                    case CHANGE, CHANGE_WITHOUT_LOCK_TIMEOUT -> chunkTimeout.multipliedBy(1L << doublings);
+                    case CHANGE, CHANGE_WITHOUT_LOCK_TIMEOUT -> statementTimeout.multipliedBy(1L << doublings);
                     case SEARCH -> SEARCH_TIMEOUT;
                     case COUNT -> COUNT_TIMEOUT;
                 };

@@ -51,7 +51,8 @@ public final class FrenoNodeProcess extends ServerProcess implements AutoCloseab
     public static FrenoNodeProcess startStandalone(
             List<String> serveCommandLine, int port, Path directory, String... stores) throws IOException {
         FrenoNodeProcess node = new FrenoNodeProcess(1, port, serveCommandLine, directory, """
-                {"ListenPort": %d, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s", "Stores": {%s}}
+                {"ListenHost": "127.0.0.1", "ListenPort": %d, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s",
+                  "Stores": {%s}}
                 """.formatted(
                         port, FreePorts.allocate(), directory.resolve("raft"), String.join(", ", stores)));
         node.startWithoutWaiting();

@@ -248,7 +248,7 @@ final class JobTestCaseRunner implements TestCaseRun {
                 verifyFinalReport(run, finished);
             }
             case JobStepResult.Refused(String message, List<String> advice) -> {
-                if (!runSuggestedCommand(run, advice)) {
+                if (!runSuggestedCommand(run, message, advice)) {
                     verifyErrorWasExpected(run, message, progress);
                 }
             }
@@ -411,7 +411,8 @@ final class JobTestCaseRunner implements TestCaseRun {
      * Verifies that freno accepts the command that it suggested. Returns true if the suggested command does the same
      * job, and has been started in place of the refused run.
      */
-    private boolean runSuggestedCommand(SimulatedJobProcess refused, List<String> advice) throws SQLException {
+    private boolean runSuggestedCommand(SimulatedJobProcess refused, String message, List<String> advice)
+            throws SQLException {
         if (advice.isEmpty()) {
             return false;
         }
@@ -429,7 +430,10 @@ final class JobTestCaseRunner implements TestCaseRun {
         if (!job.command().needsAdvice()) {
             return false;
         }
-        arguments = advice;
+        // If freno names both meanings of a LIMIT, its command keeps the LIMIT. A generated job is meant for all rows.
+        arguments = message.contains("Remove it to change all rows")
+                ? List.of(arguments.getFirst().replaceFirst(" limit \\d+$", ""))
+                : advice;
         running.add(new SimulatedJobProcess(refused.account, refused.tenant));
         return true;
     }

@@ -30,7 +30,8 @@ final class MetricCatalog {
             freno_turn_limit | app, store, limit | | Always 1; the label limit names what sets the pace of an app that \
             takes turns: REPLICA, PRIMARY, PRIORITY (apps of higher priority), RULE or NONE.
             freno_app_wait_seconds_total | app, store, cause | | Time that the app's average worker has waited, by \
-            cause, such as LAG, THROTTLE, PAUSE, TURN_REPLICA or NO_LEADER. At most %d series.
+            cause, such as LAG, THROTTLE, PAUSE, TURN_REPLICA or NO_LEADER. Several nodes can count the same time, \
+            so combine nodes with max. At most %d series.
             freno_store_value | store, metric | aggregated.mysql.<store> | The value that checks compare with \
             the threshold: the highest among the store's hosts, not counting skipped or ignored hosts. \
             NaN if there is no fresh value.

@@ -23,6 +23,7 @@ final class SettingsCollector {
     private static final Map<String, String> VALID_VALUES = Map.of(
             "connectTimeout", "\\d{1,9}",
             "loginTimeout", "\\d{1,6}",
+            "socketTimeout", "\\d{1,10}",
             "channelBinding", "disable|prefer|require",
             "sslNegotiation", "postgres|direct",
             "sslsni", "0|1",

@@ -111,7 +111,10 @@ public final class MySqlSessions {
             socket.replayGreeting(greeting, mode != TlsSettings.Mode.DISABLED);
             Configuration options = buildConfiguration(request, socket, greeting, mode);
             refuseClearPasswordInGreeting(greeting, options, tls);
-            return setsUpSession ? Driver.connect(options) : connectWithoutSetup(options);
+            Connection connection = setsUpSession ? Driver.connect(options) : connectWithoutSetup(options);
+            connection.setNetworkTimeout(
+                    Runnable::run, Integer.parseInt(request.buildDriverOptions().getProperty("socketTimeout", "0")));
+            return connection;
         } catch (SQLException refused) {
             socket.closeQuietly();
             throw removeUnsafeAdvice(refused);
@@ -167,7 +170,10 @@ public final class MySqlSessions {
         options.putIfAbsent(
                 "restrictedAuth",
                 HASHING_PLUGINS + (allowsClearText(request.login(), greeting, mode) ? CLEAR_TEXT_PLUGINS : ""));
-        options.setProperty("connectTimeout", Integer.toString(request.connectTimeoutMillis()));
+        // The driver's connectTimeout would also count this process's own time, and a JVM with little CPU needs seconds
+        // for its first TLS handshake. So until the login ends, the limit applies to each read.
+        options.setProperty("connectTimeout", "0");
+        options.setProperty("socketTimeout", Integer.toString(request.connectTimeoutMillis()));
         options.setProperty("allowLocalInfile", "false");
         options.setProperty("permitRedirect", "false");
         options.setProperty("socketFactory", Sockets.class.getName());

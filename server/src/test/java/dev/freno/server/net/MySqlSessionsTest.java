@@ -6,19 +6,75 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.Secret;
 import dev.freno.server.net.ServerLogin.ClearTextPassword;
+import dev.freno.server.stores.mysql.ScriptedMySqlServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MySqlSessionsTest {
+    /** The socket of a process that gets little CPU. Records the read timeouts without enforcing them. */
+    private static final class SlowClientSocket extends DatabaseSocket implements MySqlSessions.GreetingReplay {
+        final List<Integer> readTimeouts = new ArrayList<>();
+        private MySqlGreeting greeting;
+
+        @Override
+        public void connect(SocketAddress server, int millis) throws IOException {
+            super.connect(server, 0);
+        }
+
+        @Override
+        public void setSoTimeout(int millis) {
+            readTimeouts.add(millis);
+        }
+
+        @Override
+        public void replayGreeting(MySqlGreeting received, boolean isEncrypted) {
+            greeting = received;
+        }
+
+        @Override
+        public InputStream getInputStream() throws IOException {
+            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+            return greeting == null ? super.getInputStream() : greeting.prependToStream(super.getInputStream());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"defaultFetchSize, 0", "socketTimeout, 7000"})
+    void connectTimeoutLimitsEachWaitForTheServerButNotTheWorkOfTheClient(String option, int timeoutAfterLogin)
+            throws Exception {
+        try (ScriptedMySqlServer server = ScriptedMySqlServer.of("11.4.5-MariaDB", _ -> ScriptedMySqlServer.number("1"))
+                .withAuthPlugin("client_ed25519")) {
+            SessionRequest request = new SessionRequest(
+                    server.key(),
+                    new ServerLogin(
+                            "job", new Secret("secret"), null, LoginTls.DISABLED, ClearTextPassword.REFUSED, Map.of()),
+                    "",
+                    Map.of(option, "7000"),
+                    Duration.ofMillis(5));
+            SlowClientSocket socket = new SlowClientSocket();
+
+            try (Connection _ = MySqlSessions.open(request, socket, false)) {
+                assertThat(socket.readTimeouts.removeLast()).isEqualTo(timeoutAfterLogin);
+                assertThat(socket.readTimeouts).containsOnly(5);
+            }
+        }
+    }
+
     /** Sends a greeting that names the clear-text plugin, and returns the number of bytes that the client sends. */
     private static int greet(ServerSocket listener, String version, int padding) throws IOException {
         byte[] text = ("\n" + version + " ".repeat(padding) + "mysql_clear_password").getBytes(StandardCharsets.UTF_8);

@@ -98,7 +98,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
     }
 
     /** Makes all later logins use this authentication plugin. Only a login by ed25519 succeeds. */
-    ScriptedMySqlServer withAuthPlugin(String plugin) {
+    public ScriptedMySqlServer withAuthPlugin(String plugin) {
         method = plugin;
         return this;
     }

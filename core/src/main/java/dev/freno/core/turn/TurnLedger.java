@@ -51,6 +51,7 @@ public final class TurnLedger {
     private int running;
     private int appsInFlight;
     private boolean hasReplicas;
+    private double latestLag;
     private double threshold;
     private Overshoot overshoot = Overshoot.NONE;
     private double grantedAt = NEVER;
@@ -124,6 +125,13 @@ public final class TurnLedger {
         grantedAt = now;
     }
 
+    /** Returns the {@link TurnRule#reuseTime} of the turn that has just been granted. */
+    public double reuseTime(boolean isUnlimited) {
+        return hasReplicas
+                ? TurnRule.reuseTime(isUnlimited, running, latestLag, threshold)
+                : TurnRule.reuseTime(isUnlimited, running, 0, Double.POSITIVE_INFINITY);
+    }
+
     /** Ends the worker's turn, if the worker has one. */
     public void endTurn(String worker, double now) {
         Turn turn = openTurns.remove(worker);
@@ -191,6 +199,7 @@ public final class TurnLedger {
      */
     public void recordLag(double lag, double lagThreshold, double now) {
         hasReplicas = true;
+        latestLag = lag;
         threshold = lagThreshold;
         overshoot = overshoot.record(lag, inFlight(), threshold, now);
         List<EndedTurn> applied = new ArrayList<>();

@@ -37,7 +37,27 @@ final class TurnRule {
     /** After this many thresholds without a backlog, windows grow faster, and silent workers lose their turns sooner. */
     static final double BACKLOG_MEMORY = 2;
 
+    /** Long enough that a loop which asks before each row does not spend most of its time on requests. */
+    private static final double REUSE = 0.02;
+
+    private static final double MIN_UNLIMITED_REUSE = 0.05;
+    private static final double MAX_UNLIMITED_REUSE = 0.15;
+
     private TurnRule() {}
+
+    /**
+     * Returns for how long a worker may start further chunks without asking again. The lag is certain to stay within
+     * the threshold for that long.
+     *
+     * @param isUnlimited whether nothing has recently held the app back. Requests are then all that turns cost, so the
+     *     running turns share the time by which the lag is below a quarter of the threshold
+     */
+    static double reuseTime(boolean isUnlimited, int running, double lag, double threshold) {
+        double longest = isUnlimited
+                ? Math.clamp((threshold / 4 - lag) / running, MIN_UNLIMITED_REUSE, MAX_UNLIMITED_REUSE)
+                : REUSE;
+        return Math.clamp(threshold - lag, 0, longest);
+    }
 
     /**
      * Returns the share of the headroom that an app may use. An app with fewer turns in flight than the average app gets

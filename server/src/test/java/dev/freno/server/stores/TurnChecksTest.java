@@ -31,6 +31,7 @@ import dev.freno.server.stores.turn.TurnQueue;
 import dev.freno.server.stores.turn.TurnStatus;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -143,6 +144,17 @@ class TurnChecksTest {
         assertThat(checker.waitingCheckCounts().count()).isZero();
         recordLag(store, 0);
         assertGranted(waiting);
+    }
+
+    @Test
+    void workerThatNothingHoldsBackReusesItsTurnsForLonger() {
+        List<Integer> reuseMillis = new ArrayList<>();
+        for (int turn = 0; turn < 60; turn++) {
+            reuseMillis.add(((TurnAnswer.Granted) askForTurn(ARCHIVER, "w1").getNow(null)).reuseMillis());
+            recordLag(store, 0);
+        }
+
+        assertThat(reuseMillis).startsWith(20).endsWith(150);
     }
 
     @Test

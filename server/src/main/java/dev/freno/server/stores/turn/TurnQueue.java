@@ -38,12 +38,6 @@ public final class TurnQueue {
     /** The most checks that wait for a turn on one store. Further checks are answered as plain checks. */
     public static final int MAX_WAITING = 5_000;
 
-    /** Long enough that a loop which asks before each row spends little of its time on requests. */
-    private static final int REUSE_MILLIS = 20;
-
-    /** While nothing holds an app back, requests are all that its turns cost, so each turn covers more chunks. */
-    private static final int UNLIMITED_REUSE_MILLIS = 50;
-
     /** For how long after its last check an app is reported, and keeps its entry when the apps are at their limit. */
     private static final long ACTIVE_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -186,13 +180,9 @@ public final class TurnQueue {
         }
     }
 
-    /** A turn is reused only for as long as the lag is certain to stay within the threshold. */
     private int reuseMillis(App app, long nowNanos) {
         boolean isUnlimited = nowNanos - Math.max(app.limitedNanos, app.activeSinceNanos) > RECENT_NANOS;
-        int longest = isUnlimited ? UNLIMITED_REUSE_MILLIS : REUSE_MILLIS;
-        return progress instanceof ReplicaProgress.Measured(double lag, double threshold)
-                ? Math.clamp((long) (1000 * (threshold - lag)), 0, longest)
-                : longest;
+        return (int) (1000 * ledger.reuseTime(isUnlimited));
     }
 
     /** Returns true if the caller must start calling {@link #runTimer}, because no other caller does. */

@@ -201,7 +201,7 @@ public final class HistorySummary {
     static String formatDuration(long millis) {
         long minutes = Math.round((double) millis / MINUTE);
         if (millis < MINUTE) {
-            return millis / 1000 + " s";
+            return millis < 1000 ? "less than 1 s" : millis / 1000 + " s";
         }
         return minutes < 120
                 ? minutes + " min"

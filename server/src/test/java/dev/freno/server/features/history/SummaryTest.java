@@ -143,4 +143,10 @@ class SummaryTest {
 
         assertThat(text()).contains(": 4.99 s of lag, the threshold is 0.50 s.");
     }
+
+    @Test
+    void briefRefusalDoesNotLastZeroSeconds() {
+        assertThat(HistorySummary.formatDuration(300)).isEqualTo("less than 1 s");
+        assertThat(HistorySummary.formatDuration(1_000)).isEqualTo("1 s");
+    }
 }

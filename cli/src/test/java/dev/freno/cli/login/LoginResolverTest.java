@@ -389,6 +389,13 @@ class LoginResolverTest {
     }
 
     @Test
+    void aSocketTimeoutThatIsNotANumberIsRefusedByName() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> complete("jdbc:mariadb://db1/shop?socketTimeout=30s", Map.of()))
+                .withMessageContainingAll("socketTimeout", "does not understand");
+    }
+
+    @Test
     void anOptionOutsideOfAGroupIsRefused() throws IOException {
         Files.writeString(home.resolve(".my.cnf"), "ssl-ca=/ca.pem\n[client]\nuser=job");
         assertThatIllegalArgumentException()

@@ -430,7 +430,8 @@ final class JobTestCaseRunner implements TestCaseRun {
         if (!job.command().needsAdvice()) {
             return false;
         }
-        // If freno names both meanings of a LIMIT, its command keeps the LIMIT. A generated job is meant for all rows.
+        // A LIMIT can be a batch size or a cap on the rows. The suggested command keeps the cap, but the oracle expects
+        // all rows to change, so the test follows the message's other advice.
         arguments = message.contains("Remove it to change all rows")
                 ? List.of(arguments.getFirst().replaceFirst(" limit \\d+$", ""))
                 : advice;

@@ -27,7 +27,7 @@ sealed interface DatabaseWatch permits MySqlWatch, PostgreSqlWatch {
     /** Defines the hosts and the lag metric of {@link SeededStore#storeConfigForJob}, given the replicas of {@code --replica}. */
     StoreDefinition defineJobStore(String name, List<InstanceKey> named, boolean canMeasureLag);
 
-    /** Returns whether an account can lack the privilege to read the replication position of a server like this one. */
+    /** Returns whether the server requires a privilege for reading its replication position. */
     boolean restrictsReplicationPosition(Connection session) throws SQLException;
 
     /** Adds the metrics of {@code freno serve --database} to a store. */

@@ -35,6 +35,9 @@ public final class TurnLedger {
     /** For how long after a worker had to wait the store counts as saturated. */
     private static final double SATURATED_SECONDS = 0.5;
 
+    /** Without replicas, turns are reused as on a store that has this threshold and no lag. */
+    private static final double THRESHOLD_WITHOUT_REPLICAS = 1;
+
     private static final double NEVER = Double.NEGATIVE_INFINITY;
 
     /** The last turn of each worker that has not ended that turn itself, oldest first. */
@@ -126,10 +129,11 @@ public final class TurnLedger {
     }
 
     /** Returns the {@link TurnRule#reuseTime} of the turn that has just been granted. */
-    public double reuseTime(boolean isUnlimited) {
-        return hasReplicas
-                ? TurnRule.reuseTime(isUnlimited, running, latestLag, threshold)
-                : TurnRule.reuseTime(isUnlimited, running, 0, Double.POSITIVE_INFINITY);
+    public double reuseTime(AppTurns app, boolean isUnlimited) {
+        return app.length.limitReuse(
+                hasReplicas
+                        ? TurnRule.reuseTime(isUnlimited, running, latestLag, threshold)
+                        : TurnRule.reuseTime(isUnlimited, running, 0, THRESHOLD_WITHOUT_REPLICAS));
     }
 
     /** Ends the worker's turn, if the worker has one. */

@@ -49,8 +49,8 @@ final class TurnRule {
      * Returns for how long a worker may start further chunks without asking again. The lag is certain to stay within
      * the threshold for that long.
      *
-     * @param isUnlimited whether nothing has recently held the app back. Requests are then all that turns cost, so the
-     *     running turns share the time by which the lag is below a quarter of the threshold
+     * @param isUnlimited whether nothing has recently held the app back. The running turns then share the time by which
+     *     the lag is below a quarter of the threshold. At a threshold of 1 s and a lag of 0.05 s, two turns get 0.1 s each
      */
     static double reuseTime(boolean isUnlimited, int running, double lag, double threshold) {
         double longest = isUnlimited
@@ -266,6 +266,11 @@ final class TurnRule {
             return longest > MAX_TIMEOUT / 2 && longest < threshold
                     ? Math.max(timeout, Math.min(MARGIN * longest, threshold))
                     : timeout;
+        }
+
+        /** Limits a turn's reuse time, so that the turn does not time out while its worker still reuses it. */
+        double limitReuse(double reuseTime) {
+            return Math.min(reuseTime, Math.max(MIN_TIMEOUT, timeout / 2));
         }
 
         /** Shortens the timeout, because a job with a new process for each chunk never ends a turn. */

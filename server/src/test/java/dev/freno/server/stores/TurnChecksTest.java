@@ -146,15 +146,36 @@ class TurnChecksTest {
         assertGranted(waiting);
     }
 
-    @Test
-    void workerThatNothingHoldsBackReusesItsTurnsForLonger() {
+    /** Runs a worker that uses up each of its turns, and returns the reuse time of each turn. */
+    private List<Integer> loopOverRows(int turns) {
         List<Integer> reuseMillis = new ArrayList<>();
-        for (int turn = 0; turn < 60; turn++) {
-            reuseMillis.add(((TurnAnswer.Granted) askForTurn(ARCHIVER, "w1").getNow(null)).reuseMillis());
-            recordLag(store, 0);
+        while (reuseMillis.size() < turns) {
+            var answer = askForTurn(ARCHIVER, "w1");
+            while (!answer.isDone()) {
+                recordLag(store, 0);
+            }
+            if (answer.join() instanceof TurnAnswer.Granted(var _, int millis)) {
+                reuseMillis.add(millis);
+                recordLag(store, 0);
+                advance(millis - 20);
+            }
         }
+        return reuseMillis;
+    }
 
-        assertThat(reuseMillis).startsWith(20).endsWith(150);
+    @Test
+    void reuseOfAnUnlimitedWorkerGrowsWithinTheTimeoutOfItsTurns() {
+        assertThat(loopOverRows(60).stream().distinct())
+                .hasSizeGreaterThan(2)
+                .startsWith(20, 50)
+                .endsWith(150);
+    }
+
+    @Test
+    void throttleThatLeavesLittleTimeIsNotOverrunByALongReuse() {
+        throttle(0.95);
+
+        assertThat(loopOverRows(40)).containsOnly(20);
     }
 
     @Test

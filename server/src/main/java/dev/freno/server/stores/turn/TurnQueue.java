@@ -79,7 +79,10 @@ public final class TurnQueue {
         final AppTurns turns;
         final NavigableSet<Waiter> waiters = new TreeSet<>(Comparator.comparingLong(Waiter::place));
         long askedNanos = LONG_AGO;
-        long activeSinceNanos;
+
+        /** When the app's requests began, or resumed after a gap. A throttle causes such gaps. */
+        long askingSinceNanos;
+
         long granted;
         TurnLimit limit = TurnLimit.NONE;
         long limitedNanos = LONG_AGO;
@@ -107,8 +110,8 @@ public final class TurnQueue {
             Waiter waiter = new Waiter(keptPlace == null ? nextPlace++ : keptPlace, worker, untilNanos, answer);
             if (waiting < MAX_WAITING && makeRoomForApp(check, store.nowNanos)) {
                 App app = apps.computeIfAbsent(check, App::new);
-                if (!app.isActive(store.nowNanos)) {
-                    app.activeSinceNanos = store.nowNanos;
+                if (store.nowNanos - app.askedNanos > RECENT_NANOS) {
+                    app.askingSinceNanos = store.nowNanos;
                 }
                 app.askedNanos = store.nowNanos;
                 app.waiters.add(waiter);
@@ -181,8 +184,8 @@ public final class TurnQueue {
     }
 
     private int reuseMillis(App app, long nowNanos) {
-        boolean isUnlimited = nowNanos - Math.max(app.limitedNanos, app.activeSinceNanos) > RECENT_NANOS;
-        return (int) (1000 * ledger.reuseTime(isUnlimited));
+        boolean isUnlimited = nowNanos - Math.max(app.limitedNanos, app.askingSinceNanos) > RECENT_NANOS;
+        return (int) (1000 * ledger.reuseTime(app.turns, isUnlimited));
     }
 
     /** Returns true if the caller must start calling {@link #runTimer}, because no other caller does. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * about as long as the threshold, and consists of two halves.
  *
  * <p>Small lags and small rises are ignored as noise. So is growth with an infrequent heartbeat, where the lag rises
- * between any two heartbeats. All these limits are fractions of the threshold; {@code docs/lag.md} explains them.
+ * between any two heartbeats. All these limits are fractions of the threshold.
  *
  * <p>Immutable. Each host has its own trend, because the maximum over all hosts jumps from one host to another.
  *

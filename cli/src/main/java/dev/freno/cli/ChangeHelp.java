@@ -41,7 +41,7 @@ final class ChangeHelp {
         SPEED("How fast to go", "--max-lag --max-rate --gentle --replica --ignore --ignore-replicas"),
         OUTPUT("Output", "--quiet --json"),
         WITHOUT_SQL("Flags instead of a statement", "--delete-from --move-to --update --set --where"),
-        SERVICE("With a freno service", "--freno --store --app"),
+        SERVICE("With a freno service", "--freno --store --app --low-priority"),
         /** Lists every flag that no other group names. */
         RARE("Rarely needed", "");
 

@@ -214,6 +214,26 @@ class ChangePostgresIT {
         }
     }
 
+    @Test
+    void jobWithLowPriorityAsksForEachTurnWithThatPriority(@TempDir Path directory) {
+        try (FakeFreno freno =
+                        FakeFreno.ofThisImplementation().respondToCheck("change", "postgresql/main1", 200, 0.1, 1, "");
+                FrenoProcess job = change(
+                        directory,
+                        "--freno",
+                        freno.url(),
+                        "--store",
+                        "main1",
+                        "--low-priority",
+                        "DELETE FROM t WHERE old")) {
+            assertThat(job.awaitExit()).as(job.err()).isZero();
+            assertThat(freno.receivedReadRequests())
+                    .filteredOn(request -> request.contains("worker="))
+                    .isNotEmpty()
+                    .allMatch(request -> request.contains("p=low"));
+        }
+    }
+
     /** Regression: the URL of {@code --freno} was printed with its password. */
     @Test
     void jobDoesNotPrintThePasswordOfTheFrenoService(@TempDir Path directory) {

@@ -250,7 +250,9 @@ public final class ChangeRun {
         Freno freno = dryRunRows == null
                 ? client.withListener(tracker)
                 : client.withListener(tracker).withListener(new FirstThrottleReasonPrinter());
-        Throttler throttler = freno.throttler(app, store);
+        Throttler throttler = change.throttling().isLowPriority()
+                ? freno.throttler(app, store).withLowPriority()
+                : freno.throttler(app, store);
         JobDatabase target = JobDatabase.of(database);
         schema = target.sessionKind().readCurrentSchema(session);
         try (ProgressTimer timer = new ProgressTimer(view, tracker);

@@ -132,6 +132,7 @@ public record ChangeSettings(
             @Nullable String service,
             String store,
             String app,
+            boolean isLowPriority,
             Duration maxLag,
             List<InstanceKey> replicas,
             boolean ignoresReplicas,

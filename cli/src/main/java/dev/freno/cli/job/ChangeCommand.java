@@ -213,6 +213,9 @@ public final class ChangeCommand extends FrenoCommand {
             description = "With --freno: the job's app name (default: change:ID).")
     private String app = "change";
 
+    @Option(names = "--low-priority", description = "With --freno: let other apps go first.")
+    private boolean isLowPriority;
+
     @Parameters(
             paramLabel = "STATEMENT",
             description = "DELETE, UPDATE, INSERT … SELECT or SET, to run one after the other; - for standard input.")
@@ -313,7 +316,7 @@ public final class ChangeCommand extends FrenoCommand {
             throw new IllegalArgumentException("--max-busy must be above 0, for example 8");
         }
         List<String> unused = (service == null
-                        ? Stream.of("--store")
+                        ? Stream.of("--store", "--low-priority")
                         : Stream.of("--max-lag", "--max-busy", "--replica", "--ignore-replicas", "--ignore"))
                 .filter(spec.commandLine().getParseResult()::hasMatchedOption)
                 .filter(flag -> !flag.equals("--ignore")
@@ -332,6 +335,7 @@ public final class ChangeCommand extends FrenoCommand {
                 service,
                 store == null ? "" : store.contains("/") ? store : kind.storeType() + "/" + store,
                 app,
+                isLowPriority,
                 maxLag,
                 replicas.stream()
                         .map(host -> ReplicaFlag.parseServer(host, kind))

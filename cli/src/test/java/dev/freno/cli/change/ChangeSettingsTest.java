@@ -32,8 +32,8 @@ class ChangeSettingsTest {
     }
 
     private static ChangeSettings change(ChangeTask task, String name) {
-        ChangeSettings.ThrottleOptions guard =
-                new ChangeSettings.ThrottleOptions(null, "", "", Duration.ZERO, List.of(), false, List.of(), null);
+        ChangeSettings.ThrottleOptions guard = new ChangeSettings.ThrottleOptions(
+                null, "", "", false, Duration.ZERO, List.of(), false, List.of(), null);
         return new ChangeSettings(
                 task, name, guard, new ChangeSettings.TimingOptions(Duration.ZERO, Duration.ZERO, null, false, false));
     }

@@ -32,6 +32,7 @@ class ChangeCommandTest {
                 "--max-rate 0 DELETE | must be at least 1",
                 "--freno http://127.0.0.1:1 --ignore load DELETE | --store is missing",
                 "--freno http://127.0.0.1:1 --ignore load --ignore db3 DELETE | --ignore: not with --freno",
+                "--low-priority DELETE | --low-priority: only with --freno",
                 "--at-most -1 DELETE | cannot be negative",
             })
     void incompleteOrConflictingFlagsOfChangeAreExplained(String options, String message) {

@@ -1,5 +1,6 @@
 package dev.freno.core.turn;
 
+import dev.freno.core.turn.TurnRule.Activity;
 import dev.freno.core.turn.TurnRule.TurnLength;
 import dev.freno.core.turn.TurnRule.Window;
 import java.util.LinkedHashSet;
@@ -15,10 +16,12 @@ public final class AppTurns {
 
     Window window = Window.INITIAL;
     TurnLength length = TurnLength.UNKNOWN;
+    Activity activity = Activity.NONE;
     int inFlight;
     double turnCost = Double.POSITIVE_INFINITY;
     double grantedAt = Double.NEGATIVE_INFINITY;
     double appliedAt = Double.NEGATIVE_INFINITY;
+    double resetAt = Double.NEGATIVE_INFINITY;
 
     public AppTurns(boolean isLowPriority) {
         this.isLowPriority = isLowPriority;

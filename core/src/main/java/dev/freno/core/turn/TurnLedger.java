@@ -35,7 +35,7 @@ public final class TurnLedger {
     /** For how long after a worker had to wait the store counts as saturated. */
     private static final double SATURATED_SECONDS = 0.5;
 
-    /** Without replicas, turns are reused as on a store that has this threshold and no lag. */
+    /** The reuse time depends on a lag threshold. A store without replicas has none, and uses this one, in seconds. */
     private static final double THRESHOLD_WITHOUT_REPLICAS = 1;
 
     private static final double NEVER = Double.NEGATIVE_INFINITY;
@@ -74,6 +74,9 @@ public final class TurnLedger {
         if (limit == TurnLimit.REPLICA) {
             windowFullAt = now;
         }
+        if (limit == TurnLimit.REPLICA || limit == TurnLimit.PRIMARY) {
+            recordActivity(app, app.length.longestOr(0), now);
+        }
         if (limit != TurnLimit.NONE && !app.isLowPriority) {
             normalPriorityWaitedAt = now;
         }
@@ -108,8 +111,9 @@ public final class TurnLedger {
             stopRunning(oldest, now);
             oldest.app().overdue.remove(oldest);
         }
+        recordActivity(app, app.length.longestOr(0), now);
         if (app.inFlight == 0 && now - Math.max(app.grantedAt, app.appliedAt) > IDLE_SECONDS) {
-            app.window = Window.INITIAL;
+            resetApp(app, now);
         }
         if (inFlight() == 0 && now - Math.max(grantedAt, appliedAt) > IDLE_SECONDS) {
             storeWindow = Window.INITIAL;
@@ -128,6 +132,28 @@ public final class TurnLedger {
         grantedAt = now;
     }
 
+    private void recordActivity(AppTurns app, double chunkTime, double now) {
+        if (app.activity.resetsWindow(chunkTime, now)) {
+            resetApp(app, now);
+            boolean hasStorePaused = inFlight() == 0 && grantedAt == app.grantedAt;
+            if (hasStorePaused) {
+                usualDelay = UsualDelay.UNKNOWN;
+            }
+        }
+        app.activity = app.activity.record(chunkTime, now);
+    }
+
+    /** Forgets what was learned from the chunks of the app's earlier job. */
+    private void resetApp(AppTurns app, double now) {
+        // The last turns of the earlier job would fill the small window until the new, longer timeout.
+        while (!app.running.isEmpty()) {
+            timeOutOldestTurn(app, now);
+        }
+        app.window = Window.INITIAL;
+        app.length = app.length.afterReset();
+        app.resetAt = now;
+    }
+
     /** Returns the {@link TurnRule#reuseTime} of the turn that has just been granted. */
     public double reuseTime(AppTurns app, boolean isUnlimited) {
         return app.length.limitReuse(
@@ -143,8 +169,10 @@ public final class TurnLedger {
             return;
         }
         AppTurns app = turn.app();
-        app.length = app.length.afterEnd(now - turn.grantedAt());
+        double runTime = now - turn.grantedAt();
         stopRunning(turn, now);
+        recordActivity(app, app.length.longestOr(runTime), now);
+        app.length = app.length.afterEnd(runTime);
         if (app.overdue.remove(turn)) {
             // The timeout came too early: the chunk may have committed only now, so the turn is in flight again.
             addInFlight(app, 1);
@@ -174,8 +202,7 @@ public final class TurnLedger {
         for (AppTurns app : activeApps) {
             double timeout = now < backlogUntil ? app.length.timeoutWithBacklog(threshold) : app.length.timeout();
             while (!app.running.isEmpty() && now - app.running.getFirst().grantedAt() > timeout) {
-                app.overdue.add(app.running.getFirst());
-                stopRunning(app.running.getFirst(), now);
+                timeOutOldestTurn(app, now);
                 app.length = app.length.afterTimeout();
             }
             while (!app.overdue.isEmpty() && now - app.overdue.getFirst().grantedAt() > app.length.longestChunkTime()) {
@@ -186,6 +213,11 @@ public final class TurnLedger {
             addInFlight(unapplied.remove().turn.app(), -1);
         }
         activeApps.removeIf(app -> app.inFlight == 0 && app.overdue.isEmpty());
+    }
+
+    private void timeOutOldestTurn(AppTurns app, double now) {
+        app.overdue.add(app.running.getFirst());
+        stopRunning(app.running.getFirst(), now);
     }
 
     /** Records that no replica is measured, so that only the primary limits the turns. */
@@ -241,15 +273,26 @@ public final class TurnLedger {
         applied.forEach(ended ->
                 byApp.computeIfAbsent(ended.turn.app(), _ -> new ArrayList<>()).add(ended));
         byApp.forEach((app, turns) -> {
-            double headroom = TurnRule.headroomOfApp(app.isLowPriority, app.inFlight, averageInFlight);
-            Applied measured = measure(turns, app.inFlight, turns.getLast().placeInApp, now);
-            app.window = app.window.adjust(measured, new Target(usualDelay.seconds(), threshold, headroom), now);
-            app.turnCost = TurnRule.estimateTurnCost(app.turnCost, measured);
+            List<EndedTurn> ofPresentJob = turns.stream()
+                    .filter(ended -> ended.turn.grantedAt() >= app.resetAt)
+                    .toList();
+            if (!ofPresentJob.isEmpty()) {
+                adjustWindow(app, ofPresentJob, averageInFlight, now);
+            }
             app.appliedAt = now;
             addInFlight(app, -turns.size());
         });
         Target target = new Target(usualDelay.seconds(), threshold, TurnRule.STORE_HEADROOM);
         storeWindow = storeWindow.adjust(measure(applied, inFlight, applied.getLast().placeInStore, now), target, now);
+    }
+
+    private void adjustWindow(AppTurns app, List<EndedTurn> turns, double averageInFlight, double now) {
+        double headroom = TurnRule.headroomOfApp(app.isLowPriority, app.inFlight, averageInFlight);
+        Applied measured = measure(turns, app.inFlight, turns.getLast().placeInApp, now);
+        app.window = app.window.adjust(measured, new Target(usualDelay.seconds(), threshold, headroom), now);
+        app.turnCost = TurnRule.estimateTurnCost(app.turnCost, measured);
+        app.activity =
+                app.activity.afterProbe(usualDelay.seconds(), turns.getLast().endedAt - turns.getFirst().endedAt);
     }
 
     private static Applied measure(List<EndedTurn> turns, int inFlight, int queued, double now) {

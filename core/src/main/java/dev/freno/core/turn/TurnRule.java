@@ -11,6 +11,7 @@ package dev.freno.core.turn;
  *   <li>{@link UsualDelay} is the part of the delay that fewer turns would not remove.
  *   <li>{@link PrimaryLimit} limits the turns that run at once.
  *   <li>{@link TurnLength} decides when the turn of a silent worker ends.
+ *   <li>{@link Activity} decides whether a pause resets an app's window.
  * </ul>
  */
 final class TurnRule {
@@ -49,8 +50,8 @@ final class TurnRule {
      * Returns for how long a worker may start further chunks without asking again. The lag is certain to stay within
      * the threshold for that long.
      *
-     * @param isUnlimited whether nothing has recently held the app back. The running turns then share the time by which
-     *     the lag is below a quarter of the threshold. At a threshold of 1 s and a lag of 0.05 s, two turns get 0.1 s each
+     * @param isUnlimited whether nothing has recently held the app back. The running turns then divide a quarter of the
+     *     threshold, less the lag, among themselves: at a threshold of 1 s and a lag of 0.05 s, two turns get 0.1 s each
      */
     static double reuseTime(boolean isUnlimited, int running, double lag, double threshold) {
         double longest = isUnlimited
@@ -253,6 +254,18 @@ final class TurnRule {
         private static final double MAX_CHUNK_TIME = 60;
         private static final double MARGIN = 4;
 
+        double longestOr(double ifUnknown) {
+            return Double.isNaN(longest) ? ifUnknown : longest;
+        }
+
+        /**
+         * Forgets short turns, whose timeout would end the longer turns of the next job too early. If no worker has
+         * ended a turn, the timeout is kept, because learning it again takes seconds.
+         */
+        TurnLength afterReset() {
+            return Double.isNaN(longest) || longest > MAX_TIMEOUT / 2 ? this : UNKNOWN;
+        }
+
         TurnLength afterEnd(double runTime) {
             double latest = longest > runTime ? 0.9 * longest + 0.1 * runTime : runTime;
             return new TurnLength(latest, Math.clamp(MARGIN * latest, MIN_TIMEOUT, MAX_TIMEOUT));
@@ -281,6 +294,41 @@ final class TurnRule {
         /** Returns for how long the chunk of a silent worker may still be one of the primary's active sessions. */
         double longestChunkTime() {
             return Double.isNaN(longest) ? MAX_CHUNK_TIME : Math.clamp(MARGIN * longest, 1, MAX_CHUNK_TIME);
+        }
+    }
+
+    /**
+     * An app's latest period of work without a pause. After a pause, another job with heavier chunks may be using the
+     * app's name, so the window is reset. An app that pauses often keeps its window, because each reset costs speed.
+     *
+     * @param activeAt when a worker last got or ended a turn, or waited for the replicas or the primary
+     * @param roundTime the time in which a window can double. A distant replica or a rare heartbeat makes it long
+     */
+    record Activity(double beganAt, double activeAt, double roundTime) {
+        private static final double MIN_ROUND_TIME = 0.1;
+
+        static final Activity NONE = new Activity(0, Double.NEGATIVE_INFINITY, MIN_ROUND_TIME);
+
+        /** A pause resets the window only after work for this multiple of the time that a reset loses. */
+        private static final double WORK_PER_RESET = 10;
+
+        boolean resetsWindow(double chunkTime, double now) {
+            double typicalLoss = 4 * roundTime + 2 * chunkTime;
+            return hasPaused(chunkTime, now) && activeAt - beganAt > WORK_PER_RESET * typicalLoss;
+        }
+
+        private boolean hasPaused(double chunkTime, double now) {
+            return now - activeAt > Math.max(2 * chunkTime, roundTime);
+        }
+
+        Activity record(double chunkTime, double now) {
+            return new Activity(hasPaused(chunkTime, now) ? now : beganAt, now, roundTime);
+        }
+
+        /** @param probedSpan the time between the ends of the first and the last turn that one probe has found applied */
+        Activity afterProbe(double usualDelay, double probedSpan) {
+            double mean = 0.75 * roundTime + 0.25 * (usualDelay + probedSpan);
+            return new Activity(beganAt, activeAt, Math.max(MIN_ROUND_TIME, mean));
         }
     }
 

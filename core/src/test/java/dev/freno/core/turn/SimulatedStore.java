@@ -51,6 +51,10 @@ final class SimulatedStore {
         boolean hasNewWorkerForEachChunk;
         double computeTime;
         double start;
+        /** The workers exit at this time, without ending their turns. */
+        double end = Double.POSITIVE_INFINITY;
+        /** By time: for how long a worker pauses after its chunk. */
+        DoubleUnaryOperator pause = _ -> 0;
 
         private final Deque<String> waiting = new ArrayDeque<>();
         private int workers;
@@ -123,6 +127,9 @@ final class SimulatedStore {
     }
 
     private void ask(App app, String worker) {
+        if (now >= app.end) {
+            return;
+        }
         ledger.endTurn(worker, clock());
         app.waiting.add(worker);
         startChunks();
@@ -163,7 +170,7 @@ final class SimulatedStore {
             double factor = slowness.applyAsDouble(Math.max(now, replicaBusyUntil));
             replicate(jitter(app.chunkTime) * factor, () -> app.appliedWork += app.chunkTime);
             String next = app.hasNewWorkerForEachChunk ? "w" + workerIds++ : worker;
-            schedule(now + jitter(app.computeTime + 0.001), () -> ask(app, next));
+            schedule(now + jitter(app.computeTime + 0.001) + app.pause.applyAsDouble(now), () -> ask(app, next));
         });
     }
 

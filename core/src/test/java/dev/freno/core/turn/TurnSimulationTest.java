@@ -82,6 +82,52 @@ class TurnSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            first chunk, first slowness, gap, second chunk
+            0.02,        0,              0.2, 0.1
+            0.005,       1,              0.3, 0.1
+            0.02,        0,              2.5, 0.02
+            1,           0,              3.5, 0.1
+            5,           0,              9,   0.15
+            0.02,        0,              0.2, 0.2
+            0.005,       0,              10,  0.2
+            """)
+    void nextJobOfAnAppDoesNotInheritTheLimitsOfLighterChunks(
+            double firstChunk, double firstSlowness, double gap, double secondChunk) {
+        assertLagAndSpeed(1, 0.8, store -> {
+            SimulatedStore.App first = store.addApp(16, firstChunk);
+            first.pause = time -> time > 3 && time < 3.5 ? 0.5 : 0;
+            first.end = 30;
+            store.seconds = 50;
+            SimulatedStore.App second = store.addApp(32, secondChunk);
+            second.start = first.end + gap;
+            second.turns = first.turns;
+            store.slowness = time -> time < second.start ? firstSlowness : 1;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            period, pause, distance, heartbeat
+            0.5,    0.3,   0,        0.05
+            5,      0.3,   0,        0.05
+            5,      2,     0,        0.05
+            5,      1,     0.6,      0.05
+            13,     3.3,   0.5,      0.05
+            30,     0.3,   0.6,      0.05
+            30,     0.2,   0,        0.5
+            """)
+    void jobThatPausesBetweenBatchesIsNotSlowed(double period, double pause, double distance, double heartbeat) {
+        assertLagAndSpeed(1, 0.9, store -> {
+            store.addApp(8, 0.02).pause = time -> Math.max(0, pause - time % period);
+            store.slowness = _ -> 0;
+            store.distance = _ -> distance;
+            store.positionInterval = heartbeat;
+            store.seconds = 120;
+        });
+    }
+
     @Test
     void replicaThatDropsToAThirdOfItsSpeedOvershootsLittle() {
         assertLagAndSpeed(1.5, 0.9, store -> {

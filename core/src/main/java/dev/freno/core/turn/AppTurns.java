@@ -28,7 +28,7 @@ public final class AppTurns {
     }
 
     public int runningTurns() {
-        return running.size() + (Double.isNaN(length.longest()) ? 0 : overdue.size());
+        return running.size() + (length.isKnown() ? overdue.size() : 0);
     }
 
     /** A granted turn. The number tells apart the turns that are granted at the same instant. */

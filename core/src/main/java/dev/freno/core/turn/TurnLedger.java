@@ -297,7 +297,9 @@ public final class TurnLedger {
 
     private static Applied measure(List<EndedTurn> turns, int inFlight, int queued, double now) {
         EndedTurn last = turns.getLast();
-        return new Applied(turns.size(), inFlight, queued, last.endedAt - last.turn.grantedAt(), now - last.endedAt);
+        boolean isSilent = !last.turn.app().length.isKnown();
+        return new Applied(
+                turns.size(), inFlight, queued, last.endedAt - last.turn.grantedAt(), now - last.endedAt, isSilent);
     }
 
     /** Records that a check without a turn was allowed, whose client may now be writing. */

@@ -124,11 +124,16 @@ final class TurnRule {
      * @param inFlight the turns in flight before this probe
      * @param queued the ended turns that were not yet applied when the last turn ended, including that turn
      * @param runTime for how long the last turn ran
+     * @param isSilent whether the workers never end their turns. Such a turn's chunk may have committed at any time
+     *     during the turn, or even later
      */
-    record Applied(int turns, int inFlight, int queued, double runTime, double delay) {
-        /** Returns whether few turns are left in flight, as after each beat of a rare heartbeat on an idle replica. */
+    record Applied(int turns, int inFlight, int queued, double runTime, double delay, boolean isSilent) {
+        /**
+         * Returns whether few turns are left in flight, as after each beat of a rare heartbeat on an idle replica.
+         * The chunks of silent workers may still be running then.
+         */
         boolean hasCaughtUp() {
-            return turns >= 0.7 * inFlight;
+            return !isSilent && turns >= 0.7 * inFlight;
         }
     }
 
@@ -200,7 +205,8 @@ final class TurnRule {
                 next = Math.clamp(larger, size, Math.min(size + growth, useLimit));
             }
             next = Math.max(1, next);
-            double nextSpacing = doubles ? 0 : Math.min(applied.delay, targetDelay) / (PACE * next);
+            double grantPeriod = Math.min(applied.delay, targetDelay) + (applied.isSilent ? applied.runTime : 0);
+            double nextSpacing = doubles ? 0 : grantPeriod / (PACE * next);
             return new Window(next, lastBacklog, Math.min(nextSpacing, MAX_IDLE_PAUSE), nextGrantAt);
         }
     }
@@ -254,8 +260,15 @@ final class TurnRule {
         private static final double MAX_CHUNK_TIME = 60;
         private static final double MARGIN = 4;
 
+        /** The share of the threshold for which a silent worker's turn runs at least, while the replicas have a backlog. */
+        private static final double SILENT_TURN_WITH_BACKLOG = 0.2;
+
+        boolean isKnown() {
+            return !Double.isNaN(longest);
+        }
+
         double longestOr(double ifUnknown) {
-            return Double.isNaN(longest) ? ifUnknown : longest;
+            return isKnown() ? longest : ifUnknown;
         }
 
         /**
@@ -263,7 +276,7 @@ final class TurnRule {
          * ended a turn, the timeout is kept, because learning it again takes seconds.
          */
         TurnLength afterReset() {
-            return Double.isNaN(longest) || longest > MAX_TIMEOUT / 2 ? this : UNKNOWN;
+            return isKnown() && longest <= MAX_TIMEOUT / 2 ? UNKNOWN : this;
         }
 
         TurnLength afterEnd(double runTime) {
@@ -276,6 +289,9 @@ final class TurnRule {
          * waiting for such a chunk costs no speed while the replicas are busy.
          */
         double timeoutWithBacklog(double threshold) {
+            if (!isKnown()) {
+                return Math.clamp(SILENT_TURN_WITH_BACKLOG * threshold, timeout, MAX_TIMEOUT);
+            }
             return longest > MAX_TIMEOUT / 2 && longest < threshold
                     ? Math.max(timeout, Math.min(MARGIN * longest, threshold))
                     : timeout;
@@ -293,7 +309,7 @@ final class TurnRule {
 
         /** Returns for how long the chunk of a silent worker may still be one of the primary's active sessions. */
         double longestChunkTime() {
-            return Double.isNaN(longest) ? MAX_CHUNK_TIME : Math.clamp(MARGIN * longest, 1, MAX_CHUNK_TIME);
+            return isKnown() ? Math.clamp(MARGIN * longest, 1, MAX_CHUNK_TIME) : MAX_CHUNK_TIME;
         }
     }
 

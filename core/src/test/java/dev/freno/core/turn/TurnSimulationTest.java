@@ -187,6 +187,17 @@ class TurnSimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0.1, 1", "0.15, 0.5", "0.2, 0.5", "0.3, 0.5"})
+    void silentWorkersWithLongerChunksSettleBelowTheThreshold(double chunk, double slowness) {
+        // Their turns counted as applied before their chunks had committed, so the window doubled again and again.
+        assertLagAndSpeed(1, 0.9, store -> {
+            store.addApp(32, chunk).hasNewWorkerForEachChunk = true;
+            store.slowness = _ -> slowness;
+            store.measureLagFrom = 10;
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"0.5", "2", "6"})
     void workersThatComputeBetweenChunksAreNotSlowed(double computeTime) {
         assertLagAndSpeed(1, 0.9, store -> store.addApp(16, 0.02).computeTime = computeTime);

@@ -89,6 +89,14 @@ class TurnLedgerTest {
     }
 
     @Test
+    void turnWithoutReplicasIsReusedWhateverTheLastLagWas() {
+        ledger.recordLag(5, 1, 0);
+        ledger.recordNoReplicas();
+        ledger.grantTurn(app, "w1", 0);
+        assertThat(ledger.reuseTime(app, true)).isEqualTo(0.15);
+    }
+
+    @Test
     void overloadedPrimaryLeavesEachAppOneTurn() {
         ledger.grantTurn(app, "w1", 0);
         for (int count = 0; count < 100; count++) {

@@ -95,12 +95,16 @@ public final class TurnLedger {
         return app.running.isEmpty() || primary.requestRoom(running, now) ? TurnLimit.NONE : TurnLimit.PRIMARY;
     }
 
-    /** An app gets one such turn at a time, and at most one for each plain check, since an idle gh-ost polls, too. */
+    /**
+     * An app gets at most one such turn for each plain check, since an idle gh-ost polls, too. The app also runs only one
+     * at a time, unless its workers are silent: their turns last much longer than their chunks.
+     */
     private boolean mayMatchPlainWriters(AppTurns app, double now) {
         return !app.isLowPriority
-                && app.running.isEmpty()
+                && (app.running.isEmpty() || !app.length.isKnown())
                 && plainWriteAt > app.grantedAt
-                && TurnRule.mayMatchPlainWriters(inFlight(), app.turnCost, overshoot, threshold, now);
+                && TurnRule.mayMatchPlainWriters(
+                        inFlight() - app.running.size(), app.turnCost, overshoot, threshold, now);
     }
 
     /** Starts a turn, for which {@link #requestRoom} has found no limit. */

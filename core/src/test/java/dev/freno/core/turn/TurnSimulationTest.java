@@ -248,6 +248,15 @@ class TurnSimulationTest {
                 .allSatisfy(run -> assertThat(run.shareOfLastApp()).isGreaterThan(0.25));
     }
 
+    @Test
+    void silentWorkersAreNotStarvedByPlainWriters() {
+        assertThat(assertLagAndSpeed(4, 0.9, store -> {
+                    store.addApp(2, 0.02).takesTurns = false;
+                    store.addApp(8, 0.02).hasNewWorkerForEachChunk = true;
+                }))
+                .allSatisfy(run -> assertThat(run.shareOfLastApp()).isGreaterThan(0.2));
+    }
+
     @ParameterizedTest
     @CsvSource({"8, 0, 0.05", "1, 0.5, 0.7"})
     void lowPriorityGetsWhatTheOtherAppLeaves(int otherWorkers, double minShare, double maxShare) {

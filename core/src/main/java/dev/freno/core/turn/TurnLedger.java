@@ -96,8 +96,8 @@ public final class TurnLedger {
     }
 
     /**
-     * An app gets at most one such turn for each plain check, since an idle gh-ost polls, too. The app also runs only one
-     * at a time, unless its workers are silent: their turns last much longer than their chunks.
+     * An app gets at most one turn beyond its window for each plain check, since an idle gh-ost polls, too. The app runs
+     * one such turn at a time, unless its workers are silent, because their turns outlast their chunks.
      */
     private boolean mayMatchPlainWriters(AppTurns app, double now) {
         return !app.isLowPriority

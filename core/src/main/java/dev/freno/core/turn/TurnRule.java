@@ -124,8 +124,8 @@ final class TurnRule {
      * @param inFlight the turns in flight before this probe
      * @param queued the ended turns that were not yet applied when the last turn ended, including that turn
      * @param runTime for how long the last turn ran
-     * @param isSilent whether the workers never end their turns. Such a turn's chunk may have committed at any time
-     *     during the turn, or even later
+     * @param isSilent whether no worker of the app has ended a turn so far. A chunk may then have committed at any
+     *     time during its turn, or even later
      */
     record Applied(int turns, int inFlight, int queued, double runTime, double delay, boolean isSilent) {
         /**
@@ -260,8 +260,8 @@ final class TurnRule {
         private static final double MAX_CHUNK_TIME = 60;
         private static final double MARGIN = 4;
 
-        /** The share of the threshold for which a silent worker's turn runs at least, while the replicas have a backlog. */
-        private static final double SILENT_TURN_WITH_BACKLOG = 0.2;
+        /** While the replicas have a backlog, silent workers get this timeout, or this share of a threshold below 1 s. */
+        private static final double SILENT_TIMEOUT_WITH_BACKLOG = 0.2;
 
         boolean isKnown() {
             return !Double.isNaN(longest);
@@ -290,7 +290,7 @@ final class TurnRule {
          */
         double timeoutWithBacklog(double threshold) {
             if (!isKnown()) {
-                return Math.clamp(SILENT_TURN_WITH_BACKLOG * threshold, timeout, MAX_TIMEOUT);
+                return Math.max(timeout, SILENT_TIMEOUT_WITH_BACKLOG * Math.min(1, threshold));
             }
             return longest > MAX_TIMEOUT / 2 && longest < threshold
                     ? Math.max(timeout, Math.min(MARGIN * longest, threshold))

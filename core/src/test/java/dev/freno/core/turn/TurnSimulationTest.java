@@ -197,6 +197,16 @@ class TurnSimulationTest {
         });
     }
 
+    @Test
+    void silentWorkerRegainsItsSpeedAfterAShortStallBelowAHighThreshold() {
+        assertLagAndSpeed(10, 0.85, store -> {
+            store.addApp(1, 0.02).hasNewWorkerForEachChunk = true;
+            store.slowness = _ -> 0;
+            store.threshold = 10;
+            store.distance = time -> time > 10 && time < 12 ? 12 - time : 0;
+        });
+    }
+
     @ParameterizedTest
     @CsvSource({"0.5", "2", "6"})
     void workersThatComputeBetweenChunksAreNotSlowed(double computeTime) {

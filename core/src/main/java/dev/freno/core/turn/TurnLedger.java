@@ -75,7 +75,7 @@ public final class TurnLedger {
             windowFullAt = now;
         }
         if (limit == TurnLimit.REPLICA || limit == TurnLimit.PRIMARY) {
-            recordActivity(app, app.length.longestOr(0), now);
+            recordActivity(app, now);
         }
         if (limit != TurnLimit.NONE && !app.isLowPriority) {
             normalPriorityWaitedAt = now;
@@ -115,7 +115,7 @@ public final class TurnLedger {
             stopRunning(oldest, now);
             oldest.app().overdue.remove(oldest);
         }
-        recordActivity(app, app.length.longestOr(0), now);
+        recordActivity(app, now);
         if (app.inFlight == 0 && now - Math.max(app.grantedAt, app.appliedAt) > IDLE_SECONDS) {
             resetApp(app, now);
         }
@@ -136,15 +136,15 @@ public final class TurnLedger {
         grantedAt = now;
     }
 
-    private void recordActivity(AppTurns app, double chunkTime, double now) {
-        if (app.activity.resetsWindow(chunkTime, now)) {
+    private void recordActivity(AppTurns app, double now) {
+        if (app.activity.resetsWindow(app.length, now)) {
             resetApp(app, now);
             boolean hasStorePaused = inFlight() == 0 && grantedAt == app.grantedAt;
             if (hasStorePaused) {
                 usualDelay = UsualDelay.UNKNOWN;
             }
         }
-        app.activity = app.activity.record(chunkTime, now);
+        app.activity = app.activity.record(app.length, now);
     }
 
     /** Forgets what was learned from the chunks of the app's earlier job. */
@@ -155,6 +155,7 @@ public final class TurnLedger {
         }
         app.window = Window.INITIAL;
         app.length = app.length.afterReset();
+        app.turnCost = Double.POSITIVE_INFINITY;
         app.resetAt = now;
     }
 
@@ -173,10 +174,9 @@ public final class TurnLedger {
             return;
         }
         AppTurns app = turn.app();
-        double runTime = now - turn.grantedAt();
         stopRunning(turn, now);
-        recordActivity(app, app.length.longestOr(runTime), now);
-        app.length = app.length.afterEnd(runTime);
+        recordActivity(app, now);
+        app.length = app.length.afterEnd(now - turn.grantedAt());
         if (app.overdue.remove(turn)) {
             // The timeout came too early: the chunk may have committed only now, so the turn is in flight again.
             addInFlight(app, 1);

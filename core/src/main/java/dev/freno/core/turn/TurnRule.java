@@ -267,10 +267,6 @@ final class TurnRule {
             return !Double.isNaN(longest);
         }
 
-        double longestOr(double ifUnknown) {
-            return isKnown() ? longest : ifUnknown;
-        }
-
         /**
          * Forgets short turns, whose timeout would end the longer turns of the next job too early. If no worker has
          * ended a turn, the timeout is kept, because learning it again takes seconds.
@@ -328,17 +324,19 @@ final class TurnRule {
         /** A pause resets the window only after work for this multiple of the time that a reset loses. */
         private static final double WORK_PER_RESET = 10;
 
-        boolean resetsWindow(double chunkTime, double now) {
-            double typicalLoss = 4 * roundTime + 2 * chunkTime;
-            return hasPaused(chunkTime, now) && activeAt - beganAt > WORK_PER_RESET * typicalLoss;
+        boolean resetsWindow(TurnLength length, double now) {
+            double typicalLoss = 4 * roundTime + 2 * length.longest;
+            return hasPaused(length, now) && activeAt - beganAt > WORK_PER_RESET * typicalLoss;
         }
 
-        private boolean hasPaused(double chunkTime, double now) {
-            return now - activeAt > Math.max(2 * chunkTime, roundTime);
+        /** With turns of unknown length, a silence may only mean that all workers are running chunks. */
+        private boolean hasPaused(TurnLength length, double now) {
+            return length.isKnown() && now - activeAt > Math.max(2 * length.longest, roundTime);
         }
 
-        Activity record(double chunkTime, double now) {
-            return new Activity(hasPaused(chunkTime, now) ? now : beganAt, now, roundTime);
+        Activity record(TurnLength length, double now) {
+            boolean continues = length.isKnown() && !hasPaused(length, now);
+            return new Activity(continues ? beganAt : now, now, roundTime);
         }
 
         /** @param probedSpan the time between the ends of the first and the last turn that one probe has found applied */

@@ -96,6 +96,37 @@ class TurnLedgerTest {
         assertThat(ledger.reuseTime(app, true)).isEqualTo(0.15);
     }
 
+    /** Runs a turn every 50 ms until second 10, each for a new worker, while the replicas keep up. */
+    private void runSilentWorkers() {
+        for (int step = 0; step < 200; step++) {
+            double now = step / 20.0;
+            ledger.expireTurns(now);
+            ledger.recordLag(0.01, 1, now);
+            ledger.grantTurn(app, "w" + step, now);
+        }
+        ledger.expireTurns(10.1);
+        ledger.recordLag(0.01, 1, 10.15);
+    }
+
+    @Test
+    void shortSilenceOfSilentWorkersKeepsTheirWindow() {
+        runSilentWorkers();
+        for (int turn = 0; turn < 3; turn++) {
+            assertThat(ledger.requestRoom(app, 11)).isEqualTo(TurnLimit.NONE);
+            ledger.grantTurn(app, "next" + turn, 11);
+        }
+    }
+
+    @Test
+    void nextJobKeepsToItsWindowBesidePlainWritersUntilItsTurnsAreMeasured() {
+        runSilentWorkers();
+        ledger.recordLag(2, 1, 20);
+        ledger.grantTurn(app, "next1", 20.1);
+        ledger.grantTurn(app, "next2", 20.1);
+        ledger.recordPlainWrite(20.2);
+        assertThat(ledger.requestRoom(app, 20.2)).isEqualTo(TurnLimit.REPLICA);
+    }
+
     @Test
     void overloadedPrimaryLeavesEachAppOneTurn() {
         ledger.grantTurn(app, "w1", 0);

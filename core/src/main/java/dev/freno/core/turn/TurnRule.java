@@ -321,12 +321,12 @@ final class TurnRule {
 
         static final Activity NONE = new Activity(0, Double.NEGATIVE_INFINITY, MIN_ROUND_TIME);
 
-        /** A pause resets the window only after work for this multiple of the time that a reset loses. */
-        private static final double WORK_PER_RESET = 10;
+        /** A pause resets the window only if it and the work before it took this multiple of the time that a reset loses. */
+        private static final double TIME_PER_RESET = 10;
 
         boolean resetsWindow(TurnLength length, double now) {
             double typicalLoss = 4 * roundTime + 2 * length.longest;
-            return hasPaused(length, now) && activeAt - beganAt > WORK_PER_RESET * typicalLoss;
+            return hasPaused(length, now) && now - beganAt > TIME_PER_RESET * typicalLoss;
         }
 
         /** With turns of unknown length, a silence may only mean that all workers are running chunks. */

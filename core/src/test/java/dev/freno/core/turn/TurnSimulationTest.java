@@ -107,6 +107,18 @@ class TurnSimulationTest {
         });
     }
 
+    @Test
+    void jobAfterAShortJobAndALongGapStartsWithASmallWindow() {
+        assertLagAndSpeed(1, 0.8, store -> {
+            SimulatedStore.App first = store.addApp(16, 0.005);
+            first.end = 3;
+            SimulatedStore.App second = store.addApp(32, 0.1);
+            second.start = 5.8;
+            second.turns = first.turns;
+            store.slowness = time -> time < second.start ? 0 : 1;
+        });
+    }
+
     @ParameterizedTest
     @CsvSource(useHeadersInDisplayName = true, textBlock = """
             period, pause, distance, heartbeat

@@ -76,6 +76,7 @@ public final class TurnLedger {
         }
         if (limit == TurnLimit.REPLICA || limit == TurnLimit.PRIMARY) {
             recordActivity(app, now);
+            app.activity = app.activity.waiting();
         }
         if (limit != TurnLimit.NONE && !app.isLowPriority) {
             normalPriorityWaitedAt = now;

@@ -314,12 +314,16 @@ final class TurnRule {
      * app's name, so the window is reset. An app that pauses often keeps its window, because each reset costs speed.
      *
      * @param activeAt when a worker last got or ended a turn, or waited for the replicas or the primary
+     * @param isWaiting whether that last event was a wait
      * @param roundTime the time in which a window can double. A distant replica or a rare heartbeat makes it long
      */
-    record Activity(double beganAt, double activeAt, double roundTime) {
+    record Activity(double beganAt, double activeAt, boolean isWaiting, double roundTime) {
         private static final double MIN_ROUND_TIME = 0.1;
 
-        static final Activity NONE = new Activity(0, Double.NEGATIVE_INFINITY, MIN_ROUND_TIME);
+        static final Activity NONE = new Activity(0, Double.NEGATIVE_INFINITY, false, MIN_ROUND_TIME);
+
+        /** While workers wait, a shorter silence means that the node has stalled, as for a garbage collection. */
+        private static final double MIN_PAUSE_WHILE_WAITING = 1;
 
         /** A pause resets the window only if it and the work before it took this multiple of the time that a reset loses. */
         private static final double TIME_PER_RESET = 10;
@@ -331,18 +335,25 @@ final class TurnRule {
 
         /** With turns of unknown length, a silence may only mean that all workers are running chunks. */
         private boolean hasPaused(TurnLength length, double now) {
-            return length.isKnown() && now - activeAt > Math.max(2 * length.longest, roundTime);
+            double silence = now - activeAt;
+            return length.isKnown()
+                    && silence > Math.max(2 * length.longest, roundTime)
+                    && (!isWaiting || silence > MIN_PAUSE_WHILE_WAITING);
         }
 
         Activity record(TurnLength length, double now) {
             boolean continues = length.isKnown() && !hasPaused(length, now);
-            return new Activity(continues ? beganAt : now, now, roundTime);
+            return new Activity(continues ? beganAt : now, now, false, roundTime);
+        }
+
+        Activity waiting() {
+            return new Activity(beganAt, activeAt, true, roundTime);
         }
 
         /** @param probedSpan the time between the ends of the first and the last turn that one probe has found applied */
         Activity afterProbe(double usualDelay, double probedSpan) {
             double mean = 0.75 * roundTime + 0.25 * (usualDelay + probedSpan);
-            return new Activity(beganAt, activeAt, Math.max(MIN_ROUND_TIME, mean));
+            return new Activity(beganAt, activeAt, isWaiting, Math.max(MIN_ROUND_TIME, mean));
         }
     }
 

@@ -96,6 +96,17 @@ class TurnLedgerTest {
         assertThat(ledger.reuseTime(app, true)).isEqualTo(0.15);
     }
 
+    @Test
+    void shortStallOfTheNodeWhileWorkersWaitKeepsTheWindow() {
+        countChunks(_ -> 0.1);
+        for (int turn = 0; ledger.requestRoom(app, 260) == TurnLimit.NONE; turn++) {
+            ledger.grantTurn(app, "more" + turn, 260);
+        }
+        TurnRule.Window before = app.window;
+        ledger.requestRoom(app, 260.5);
+        assertThat(app.window).isEqualTo(before).isNotEqualTo(TurnRule.Window.INITIAL);
+    }
+
     /** Runs a turn every 50 ms until second 10, each for a new worker, while the replicas keep up. */
     private void runSilentWorkers() {
         for (int step = 0; step < 200; step++) {

@@ -127,8 +127,8 @@ class ChangePostgresIT {
                         change(directory, "--ignore-replicas", "--gentle", "--delete-from", "t", "--where", isOld)) {
             // The job counts the rows, and its first chunk waits for the lock while further rows become old enough.
             Eventually.eventually("the count", NodeFixture.SOON, () -> job.out().contains(" match"));
-            long more = Math.min(ROWS, count(isOld) + 500);
-            Eventually.eventually("more rows are old enough", NodeFixture.SOON, () -> count(isOld) >= more);
+            long young = Math.max(0, count("not " + isOld) - 500);
+            Eventually.eventually("more rows are old enough", NodeFixture.SOON, () -> count("not " + isOld) <= young);
             lock.rollback();
             assertThat(job.awaitExit()).as(job.err()).isZero();
         }

@@ -1,6 +1,7 @@
 package dev.freno.core.turn;
 
 import dev.freno.core.turn.TurnRule.Activity;
+import dev.freno.core.turn.TurnRule.ChunkWeight;
 import dev.freno.core.turn.TurnRule.TurnLength;
 import dev.freno.core.turn.TurnRule.Window;
 import java.util.LinkedHashSet;
@@ -17,7 +18,11 @@ public final class AppTurns {
     Window window = Window.INITIAL;
     TurnLength length = TurnLength.UNKNOWN;
     Activity activity = Activity.NONE;
+    ChunkWeight weight = ChunkWeight.UNKNOWN;
     int inFlight;
+    /** The sum of the chunk times of the turns that have ended, and that the replicas have not yet applied. */
+    double unappliedChunkTime;
+
     double turnCost = Double.POSITIVE_INFINITY;
     double grantedAt = Double.NEGATIVE_INFINITY;
     double appliedAt = Double.NEGATIVE_INFINITY;
@@ -32,5 +37,5 @@ public final class AppTurns {
     }
 
     /** A granted turn. The number tells apart the turns that are granted at the same instant. */
-    record Turn(AppTurns app, long number, double grantedAt) {}
+    record Turn(AppTurns app, long number, double grantedAt, double reuseTime) {}
 }

@@ -2,6 +2,7 @@ package dev.freno.core.turn;
 
 import dev.freno.core.turn.AppTurns.Turn;
 import dev.freno.core.turn.TurnRule.Applied;
+import dev.freno.core.turn.TurnRule.ChunkWeight;
 import dev.freno.core.turn.TurnRule.Overshoot;
 import dev.freno.core.turn.TurnRule.Target;
 import dev.freno.core.turn.TurnRule.UsualDelay;
@@ -66,7 +67,11 @@ public final class TurnLedger {
     private double normalPriorityWaitedAt = NEVER;
 
     /** An ended turn, and its place among the unapplied turns of its app and of the store at its end. */
-    private record EndedTurn(Turn turn, double endedAt, int placeInApp, int placeInStore) {}
+    private record EndedTurn(Turn turn, double endedAt, double chunkTime, int placeInApp, int placeInStore) {
+        double runTime() {
+            return endedAt - turn.grantedAt();
+        }
+    }
 
     /** Returns what keeps a waiting worker of the app from a turn, and records that demand. */
     public TurnLimit requestRoom(AppTurns app, double now) {
@@ -89,11 +94,17 @@ public final class TurnLedger {
             return TurnLimit.PRIORITY;
         }
         boolean storeHasRoom = appsInFlight < TurnRule.APPS_FOR_STORE_WINDOW || storeWindow.hasRoom(inFlight(), now);
-        boolean hasRoom = app.window.hasRoom(app.inFlight, now) && storeHasRoom && now >= drainUntil;
+        boolean hasRoom = app.window.hasRoom(weighTurnsInFlight(app), now) && storeHasRoom && now >= drainUntil;
         if (hasReplicas && !hasRoom && !mayMatchPlainWriters(app, now)) {
             return TurnLimit.REPLICA;
         }
         return app.running.isEmpty() || primary.requestRoom(running, now) ? TurnLimit.NONE : TurnLimit.PRIMARY;
+    }
+
+    /** The running turns are taken to be as heavy as the ended ones. */
+    private static double weighTurnsInFlight(AppTurns app) {
+        int ended = app.inFlight - app.running.size();
+        return ended > 0 ? app.inFlight * app.weight.weigh(app.unappliedChunkTime / ended) : app.inFlight;
     }
 
     /**
@@ -108,8 +119,12 @@ public final class TurnLedger {
                         inFlight() - app.running.size(), app.turnCost, overshoot, threshold, now);
     }
 
-    /** Starts a turn, for which {@link #requestRoom} has found no limit. */
-    public void grantTurn(AppTurns app, String worker, double now) {
+    /**
+     * Starts a turn, for which {@link #requestRoom} has found no limit. Returns the turn's {@link TurnRule#reuseTime}.
+     *
+     * @param isUnlimited whether nothing has recently held the app back
+     */
+    public double grantTurn(AppTurns app, String worker, boolean isUnlimited, double now) {
         endTurn(worker, now);
         if (openTurns.size() >= MAX_WORKERS) {
             Turn oldest = openTurns.pollFirstEntry().getValue();
@@ -129,12 +144,13 @@ public final class TurnLedger {
         storeWindow = storeWindow.afterGrant(now);
         running++;
         addInFlight(app, 1);
-        Turn turn = new Turn(app, ++grantedTurns, now);
+        Turn turn = new Turn(app, ++grantedTurns, now, reuseTime(app, isUnlimited));
         app.running.add(turn);
         openTurns.put(worker, turn);
         activeApps.add(app);
         app.grantedAt = now;
         grantedAt = now;
+        return turn.reuseTime();
     }
 
     private void recordActivity(AppTurns app, double now) {
@@ -155,13 +171,13 @@ public final class TurnLedger {
             timeOutOldestTurn(app, now);
         }
         app.window = Window.INITIAL;
+        app.weight = ChunkWeight.UNKNOWN;
         app.length = app.length.afterReset();
         app.turnCost = Double.POSITIVE_INFINITY;
         app.resetAt = now;
     }
 
-    /** Returns the {@link TurnRule#reuseTime} of the turn that has just been granted. */
-    public double reuseTime(AppTurns app, boolean isUnlimited) {
+    private double reuseTime(AppTurns app, boolean isUnlimited) {
         return app.length.limitReuse(
                 hasReplicas
                         ? TurnRule.reuseTime(isUnlimited, running, latestLag, threshold)
@@ -198,8 +214,19 @@ public final class TurnLedger {
     }
 
     private void awaitReplicas(Turn turn, double now) {
-        unapplied.add(new EndedTurn(
-                turn, now, turn.app().inFlight - turn.app().running.size(), unapplied.size() + 1));
+        AppTurns app = turn.app();
+        double chunkTime = ChunkWeight.estimateChunkTime(now - turn.grantedAt(), turn.reuseTime(), threshold);
+        if (app.overdue.contains(turn)) {
+            // The worker may have exited. If the chunk is really that long, the worker will end the turn later.
+            chunkTime = Math.min(chunkTime, app.weight.provenChunkTime());
+        }
+        unapplied.add(new EndedTurn(turn, now, chunkTime, app.inFlight - app.running.size(), unapplied.size() + 1));
+        app.unappliedChunkTime += chunkTime;
+    }
+
+    private void releaseTurn(EndedTurn ended) {
+        addInFlight(ended.turn.app(), -1);
+        ended.turn.app().unappliedChunkTime -= ended.chunkTime;
     }
 
     /** Ends the turns of workers that have been silent for too long. */
@@ -215,7 +242,7 @@ public final class TurnLedger {
             }
         }
         while (unapplied.size() > MAX_IN_FLIGHT) {
-            addInFlight(unapplied.remove().turn.app(), -1);
+            releaseTurn(unapplied.remove());
         }
         activeApps.removeIf(app -> app.inFlight == 0 && app.overdue.isEmpty());
     }
@@ -228,7 +255,7 @@ public final class TurnLedger {
     /** Records that no replica is measured, so that only the primary limits the turns. */
     public void recordNoReplicas() {
         hasReplicas = false;
-        unapplied.forEach(ended -> addInFlight(ended.turn.app(), -1));
+        unapplied.forEach(this::releaseTurn);
         unapplied.clear();
     }
 
@@ -285,7 +312,7 @@ public final class TurnLedger {
                 adjustWindow(app, ofPresentJob, averageInFlight, now);
             }
             app.appliedAt = now;
-            addInFlight(app, -turns.size());
+            turns.forEach(this::releaseTurn);
         });
         Target target = new Target(usualDelay.seconds(), threshold, TurnRule.STORE_HEADROOM);
         storeWindow = storeWindow.adjust(measure(applied, inFlight, applied.getLast().placeInStore, now), target, now);
@@ -294,7 +321,11 @@ public final class TurnLedger {
     private void adjustWindow(AppTurns app, List<EndedTurn> turns, double averageInFlight, double now) {
         double headroom = TurnRule.headroomOfApp(app.isLowPriority, app.inFlight, averageInFlight);
         Applied measured = measure(turns, app.inFlight, turns.getLast().placeInApp, now);
-        app.window = app.window.adjust(measured, new Target(usualDelay.seconds(), threshold, headroom), now);
+        Target target = new Target(usualDelay.seconds(), threshold, headroom);
+        double chunkTime = turns.stream().mapToDouble(EndedTurn::chunkTime).sum() / turns.size();
+        app.weight = app.weight.afterApplied(
+                chunkTime, turns.size() / app.window.size(), measured.delay() <= target.delay());
+        app.window = app.window.adjust(measured, target, now);
         app.turnCost = TurnRule.estimateTurnCost(app.turnCost, measured);
         app.activity =
                 app.activity.afterProbe(usualDelay.seconds(), turns.getLast().endedAt - turns.getFirst().endedAt);
@@ -303,8 +334,7 @@ public final class TurnLedger {
     private static Applied measure(List<EndedTurn> turns, int inFlight, int queued, double now) {
         EndedTurn last = turns.getLast();
         boolean isSilent = !last.turn.app().length.isKnown();
-        return new Applied(
-                turns.size(), inFlight, queued, last.endedAt - last.turn.grantedAt(), now - last.endedAt, isSilent);
+        return new Applied(turns.size(), inFlight, queued, last.runTime(), now - last.endedAt, isSilent);
     }
 
     /** Records that a check without a turn was allowed, whose client may now be writing. */

@@ -8,6 +8,7 @@ package dev.freno.core.turn;
  * <ul>
  *   <li>A {@link Window} limits the turns in flight, like TCP's congestion window, so that the delay stays at a
  *       {@link Target}. Each app has a window, and the store has one for all apps together.
+ *   <li>{@link ChunkWeight} lets a turn count as several if its chunks are longer than those the window was found for.
  *   <li>{@link UsualDelay} is the part of the delay that fewer turns would not remove.
  *   <li>{@link PrimaryLimit} limits the turns that run at once.
  *   <li>{@link TurnLength} decides when the turn of a silent worker ends.
@@ -160,7 +161,7 @@ final class TurnRule {
         /** Grants that are late by up to this time, as between two runs of a timer, are made up for. */
         private static final double CATCH_UP_SECONDS = 0.02;
 
-        boolean hasRoom(int inFlight, double now) {
+        boolean hasRoom(double inFlight, double now) {
             return inFlight < Math.round(size) && now >= nextGrantAt;
         }
 
@@ -208,6 +209,50 @@ final class TurnRule {
             double grantPeriod = Math.min(applied.delay, targetDelay) + (applied.isSilent ? applied.runTime : 0);
             double nextSpacing = doubles ? 0 : grantPeriod / (PACE * next);
             return new Window(next, lastBacklog, Math.min(nextSpacing, MAX_IDLE_PAUSE), nextGrantAt);
+        }
+    }
+
+    /**
+     * The length of the chunks that an app's window was found for. A purge that passes empty key ranges in 5 ms each gets
+     * a large window. Each chunk of 100 ms that follows counts as several turns, until the replicas keep up with such chunks.
+     *
+     * @param provenChunkTime the mean chunk time of the recent turns that the replicas have applied within the target
+     */
+    record ChunkWeight(double provenChunkTime) {
+        static final ChunkWeight UNKNOWN = new ChunkWeight(Double.POSITIVE_INFINITY);
+
+        /** Chunks of the same size differ in their time, so up to this multiple of the proven time counts as one turn. */
+        private static final double TOLERANCE = 1.5;
+
+        /** The proven time falls at this share of the rate at which it rises, so chunks of mixed lengths lose no speed. */
+        private static final double FORGETTING = 0.25;
+
+        private static final double MIN_SHARE_OF_TURN = 0.25;
+
+        /** A turn that is longer than this share of the threshold often includes a pause of its worker. */
+        private static final double MAX_SHARE_OF_THRESHOLD = 0.25;
+
+        /**
+         * Estimates the length of a turn's chunks. A worker starts further chunks during the reuse time, so only the
+         * remaining time belongs to a single chunk. The remaining time can be short by chance, so it has a lower bound.
+         */
+        static double estimateChunkTime(double runTime, double reuseTime, double threshold) {
+            return Math.min(
+                    Math.max(runTime - reuseTime, MIN_SHARE_OF_TURN * runTime), MAX_SHARE_OF_THRESHOLD * threshold);
+        }
+
+        /** Returns for how many turns a turn with this chunk time counts. */
+        double weigh(double chunkTime) {
+            return chunkTime > TOLERANCE * provenChunkTime ? chunkTime / (TOLERANCE * provenChunkTime) : 1;
+        }
+
+        /** @param shareOfWindow the turns that one probe has found applied, as a share of the window's size */
+        ChunkWeight afterApplied(double chunkTime, double shareOfWindow, boolean metTarget) {
+            if (equals(UNKNOWN)) {
+                return new ChunkWeight(chunkTime);
+            }
+            double gain = chunkTime < provenChunkTime ? FORGETTING : metTarget ? 1 : 0;
+            return new ChunkWeight(provenChunkTime + gain * Math.min(1, shareOfWindow) * (chunkTime - provenChunkTime));
         }
     }
 

@@ -49,17 +49,23 @@ final class SimulatedStore {
         AppTurns turns = new AppTurns(false);
         boolean takesTurns = givesTurns;
         boolean hasNewWorkerForEachChunk;
+        /** Whether a worker starts further chunks during the reuse time of its turn, as freno's clients do. */
+        boolean reusesTurns;
+
         double computeTime;
         double start;
         /** The workers exit at this time, without ending their turns. */
         double end = Double.POSITIVE_INFINITY;
         /** By time: for how long a worker pauses after its chunk. */
         DoubleUnaryOperator pause = _ -> 0;
+        /** By time: the length of a chunk, as a multiple of the app's chunk time. */
+        DoubleUnaryOperator chunkFactor = _ -> 1;
 
         private final Deque<String> waiting = new ArrayDeque<>();
         private int workers;
         private double chunkTime;
         private double appliedWork;
+        private double limitedAt;
     }
 
     SimulatedStore(long seed, boolean givesTurns) {
@@ -141,7 +147,7 @@ final class SimulatedStore {
             App next = findAppWithRoom();
             mayStartMore = next != null;
             if (mayStartMore) {
-                runChunk(next, next.waiting.remove());
+                admitWorker(next, next.waiting.remove());
                 rotation.remove(next);
                 rotation.add(next);
             }
@@ -150,27 +156,42 @@ final class SimulatedStore {
 
     private App findAppWithRoom() {
         for (App app : rotation) {
-            if (!app.waiting.isEmpty()
-                    && (!app.takesTurns || ledger.requestRoom(app.turns, clock()) == TurnLimit.NONE)) {
+            if (app.waiting.isEmpty()) {
+                continue;
+            }
+            if (!app.takesTurns || ledger.requestRoom(app.turns, clock()) == TurnLimit.NONE) {
                 return app;
             }
+            app.limitedAt = now;
         }
         return null;
     }
 
-    private void runChunk(App app, String worker) {
+    private void admitWorker(App app, String worker) {
+        double reuseTime = 0;
         if (app.takesTurns) {
-            ledger.grantTurn(app.turns, worker, clock());
+            reuseTime = ledger.grantTurn(app.turns, worker, now - app.limitedAt > 1, clock());
         } else {
             ledger.recordPlainWrite(clock());
         }
+        runChunk(app, worker, app.reusesTurns ? now + reuseTime : now);
+    }
+
+    private void runChunk(App app, String worker, double reusableUntil) {
         runningChunks++;
-        schedule(now + jitter(app.chunkTime), () -> {
+        double chunkTime = app.chunkTime * app.chunkFactor.applyAsDouble(now);
+        schedule(now + jitter(chunkTime), () -> {
             runningChunks--;
             double factor = slowness.applyAsDouble(Math.max(now, replicaBusyUntil));
-            replicate(jitter(app.chunkTime) * factor, () -> app.appliedWork += app.chunkTime);
+            replicate(jitter(chunkTime) * factor, () -> app.appliedWork += chunkTime);
             String next = app.hasNewWorkerForEachChunk ? "w" + workerIds++ : worker;
-            schedule(now + jitter(app.computeTime + 0.001) + app.pause.applyAsDouble(now), () -> ask(app, next));
+            schedule(now + jitter(app.computeTime + 0.001) + app.pause.applyAsDouble(now), () -> {
+                if (now < reusableUntil) {
+                    runChunk(app, worker, reusableUntil);
+                } else {
+                    ask(app, next);
+                }
+            });
         });
     }
 

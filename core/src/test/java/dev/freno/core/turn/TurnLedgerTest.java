@@ -12,7 +12,7 @@ class TurnLedgerTest {
     @Test
     void workersAndTurnsInFlightAreBounded() {
         for (int i = 0; i < 2 * TurnLedger.MAX_IN_FLIGHT; i++) {
-            ledger.grantTurn(app, "w" + i, 0);
+            ledger.grantTurn(app, "w" + i, false, 0);
         }
         ledger.expireTurns(0);
         assertThat(app.runningTurns()).isEqualTo(TurnLedger.MAX_WORKERS);
@@ -21,7 +21,7 @@ class TurnLedgerTest {
 
     @Test
     void turnThatEndsAfterItsTimeoutWaitsForTheReplicasAgain() {
-        ledger.grantTurn(app, "w1", 0);
+        ledger.grantTurn(app, "w1", false, 0);
         ledger.expireTurns(2);
         ledger.recordLag(0, 1, 2.1);
         assertThat(ledger.inFlight()).isZero();
@@ -40,7 +40,7 @@ class TurnLedgerTest {
             ledger.endTurn("w1", now);
             ledger.recordLag(lagByTime.applyAsDouble(now), 60, now);
             if (ledger.requestRoom(app, now) == TurnLimit.NONE) {
-                ledger.grantTurn(app, "w1", now);
+                ledger.grantTurn(app, "w1", false, now);
                 chunks += now >= 250 ? 1 : 0;
             }
         }
@@ -69,7 +69,7 @@ class TurnLedgerTest {
 
         ledger.recordNoReplicas();
         for (int turn = 0; turn < 10_000; turn++) {
-            ledger.grantTurn(app, "w1", 261 + turn / 1000.0);
+            ledger.grantTurn(app, "w1", false, 261 + turn / 1000.0);
         }
         ledger.endTurn("w1", 271);
         ledger.recordNoReplicas();
@@ -82,8 +82,8 @@ class TurnLedgerTest {
     void newAppDoesNotWaitForTheUnendedTurnsOfAnotherApp() {
         // Two silent workers filled the window of a healthy store for more than a second.
         ledger.recordLag(0, 1, 0);
-        ledger.grantTurn(app, "w1", 0);
-        ledger.grantTurn(app, "w2", 0);
+        ledger.grantTurn(app, "w1", false, 0);
+        ledger.grantTurn(app, "w2", false, 0);
         assertThat(ledger.requestRoom(app, 0)).isEqualTo(TurnLimit.REPLICA);
         assertThat(ledger.requestRoom(new AppTurns(false), 0)).isEqualTo(TurnLimit.NONE);
     }
@@ -92,15 +92,14 @@ class TurnLedgerTest {
     void turnWithoutReplicasIsReusedWhateverTheLastLagWas() {
         ledger.recordLag(5, 1, 0);
         ledger.recordNoReplicas();
-        ledger.grantTurn(app, "w1", 0);
-        assertThat(ledger.reuseTime(app, true)).isEqualTo(0.15);
+        assertThat(ledger.grantTurn(app, "w1", true, 0)).isEqualTo(0.15);
     }
 
     @Test
     void shortStallOfTheNodeWhileWorkersWaitKeepsTheWindow() {
         countChunks(_ -> 0.1);
         for (int turn = 0; ledger.requestRoom(app, 260) == TurnLimit.NONE; turn++) {
-            ledger.grantTurn(app, "more" + turn, 260);
+            ledger.grantTurn(app, "more" + turn, false, 260);
         }
         TurnRule.Window before = app.window;
         ledger.requestRoom(app, 260.5);
@@ -113,7 +112,7 @@ class TurnLedgerTest {
             double now = step / 20.0;
             ledger.expireTurns(now);
             ledger.recordLag(0.01, 1, now);
-            ledger.grantTurn(app, "w" + step, now);
+            ledger.grantTurn(app, "w" + step, false, now);
         }
         ledger.expireTurns(10.1);
         ledger.recordLag(0.01, 1, 10.15);
@@ -124,7 +123,7 @@ class TurnLedgerTest {
         runSilentWorkers();
         for (int turn = 0; turn < 3; turn++) {
             assertThat(ledger.requestRoom(app, 11)).isEqualTo(TurnLimit.NONE);
-            ledger.grantTurn(app, "next" + turn, 11);
+            ledger.grantTurn(app, "next" + turn, false, 11);
         }
     }
 
@@ -132,15 +131,15 @@ class TurnLedgerTest {
     void nextJobKeepsToItsWindowBesidePlainWritersUntilItsTurnsAreMeasured() {
         runSilentWorkers();
         ledger.recordLag(2, 1, 20);
-        ledger.grantTurn(app, "next1", 20.1);
-        ledger.grantTurn(app, "next2", 20.1);
+        ledger.grantTurn(app, "next1", false, 20.1);
+        ledger.grantTurn(app, "next2", false, 20.1);
         ledger.recordPlainWrite(20.2);
         assertThat(ledger.requestRoom(app, 20.2)).isEqualTo(TurnLimit.REPLICA);
     }
 
     @Test
     void overloadedPrimaryLeavesEachAppOneTurn() {
-        ledger.grantTurn(app, "w1", 0);
+        ledger.grantTurn(app, "w1", false, 0);
         for (int count = 0; count < 100; count++) {
             ledger.recordActiveSessions(count * count, 1, 0);
         }

@@ -233,6 +233,38 @@ class TurnSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            workers, first chunk, first slowness, reuses turns, lag
+            32,      0.005,       0,              true,         7
+            32,      0.005,       0,              false,        7
+            8,       0.005,       0,              true,         2
+            32,      0.005,       1,              true,         1.2
+            32,      0.025,       1,              false,        1.2
+            """)
+    void longerChunksDoNotUseTheWindowOfShortChunks(
+            int workers, double firstChunk, double firstSlowness, boolean reusesTurns, double lag) {
+        // After many empty chunks, turns let the lag grow almost as far as plain checks do.
+        assertLagAndSpeed(lag, 0.9, store -> {
+            SimulatedStore.App app = store.addApp(workers, 1);
+            app.chunkFactor = time -> time < 15 ? firstChunk : 0.1;
+            app.reusesTurns = reusesTurns;
+            store.slowness = time -> time < 15 ? firstSlowness : 1;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, 0.95", "16, 0, 0.95", "16, 0.6, 0.8"})
+    void occasionalLongChunksDoNotSlowAJobWhileTheReplicaKeepsUp(int workers, double distance, double speed) {
+        assertLagAndSpeed(1, speed, store -> {
+            SimulatedStore.App app = store.addApp(workers, 0.01);
+            app.chunkFactor = time -> new SplittableRandom(Double.doubleToLongBits(time)).nextInt(20) == 0 ? 20 : 1;
+            app.reusesTurns = true;
+            store.slowness = _ -> 0;
+            store.distance = _ -> distance;
+        });
+    }
+
     @Test
     void hundredsOfAppsShareTheWindowOfTheStore() {
         assertLagAndSpeed(1, 0.9, store -> IntStream.range(0, 200).forEach(_ -> store.addApp(1, 0.02)));

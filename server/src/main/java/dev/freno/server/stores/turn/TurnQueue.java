@@ -95,6 +95,10 @@ public final class TurnQueue {
         boolean isActive(long nowNanos) {
             return !waiters.isEmpty() || turns.runningTurns() > 0 || nowNanos - askedNanos < ACTIVE_NANOS;
         }
+
+        boolean isUnlimited(long nowNanos) {
+            return nowNanos - Math.max(limitedNanos, askingSinceNanos) > RECENT_NANOS;
+        }
     }
 
     /**
@@ -171,9 +175,9 @@ public final class TurnQueue {
             Waiter waiter = app.waiters.removeFirst();
             waiting--;
             if (!waiter.answer.isDone()) {
-                ledger.grantTurn(app.turns, waiter.worker, now);
+                double reuseTime = ledger.grantTurn(app.turns, waiter.worker, app.isUnlimited(store.nowNanos), now);
                 app.granted++;
-                replies.add(new Reply(waiter, new TurnAnswer.Granted(verdict, reuseMillis(app, store.nowNanos))));
+                replies.add(new Reply(waiter, new TurnAnswer.Granted(verdict, (int) (1000 * reuseTime))));
             }
             rotation.remove(app);
             if (!app.waiters.isEmpty()) {
@@ -181,11 +185,6 @@ public final class TurnQueue {
                 candidates.add(app);
             }
         }
-    }
-
-    private int reuseMillis(App app, long nowNanos) {
-        boolean isUnlimited = nowNanos - Math.max(app.limitedNanos, app.askingSinceNanos) > RECENT_NANOS;
-        return (int) (1000 * ledger.reuseTime(app.turns, isUnlimited));
     }
 
     /** Returns true if the caller must start calling {@link #runTimer}, because no other caller does. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Records the turns of one store from their grant until the replicas have applied them, and applies {@link TurnRule}.
@@ -300,7 +301,9 @@ public final class TurnLedger {
     private void adjustWindows(List<EndedTurn> applied, double now) {
         appliedAt = now;
         int inFlight = inFlight() + applied.size();
-        double averageInFlight = (double) inFlight / appsInFlight;
+        double usualWorkPerTurn = averageWorkPerTurn();
+        ToDoubleFunction<AppTurns> workInFlight = app -> app.inFlight * app.length.workPerTurn(usualWorkPerTurn);
+        double averageWork = activeApps.stream().mapToDouble(workInFlight).sum() / appsInFlight;
         Map<AppTurns, List<EndedTurn>> byApp = new LinkedHashMap<>();
         applied.forEach(ended ->
                 byApp.computeIfAbsent(ended.turn.app(), _ -> new ArrayList<>()).add(ended));
@@ -309,7 +312,9 @@ public final class TurnLedger {
                     .filter(ended -> ended.turn.grantedAt() >= app.resetAt)
                     .toList();
             if (!ofPresentJob.isEmpty()) {
-                adjustWindow(app, ofPresentJob, averageInFlight, now);
+                double headroom =
+                        TurnRule.headroomOfApp(app.isLowPriority, workInFlight.applyAsDouble(app), averageWork);
+                adjustWindow(app, ofPresentJob, new Target(usualDelay.seconds(), threshold, headroom), now);
             }
             app.appliedAt = now;
             turns.forEach(this::releaseTurn);
@@ -318,10 +323,17 @@ public final class TurnLedger {
         storeWindow = storeWindow.adjust(measure(applied, inFlight, applied.getLast().placeInStore, now), target, now);
     }
 
-    private void adjustWindow(AppTurns app, List<EndedTurn> turns, double averageInFlight, double now) {
-        double headroom = TurnRule.headroomOfApp(app.isLowPriority, app.inFlight, averageInFlight);
+    /** Returns the work that is assumed for the turn of a silent worker. If all workers are silent, any value serves. */
+    private double averageWorkPerTurn() {
+        return activeApps.stream()
+                .filter(app -> app.length.isKnown())
+                .mapToDouble(app -> app.length.workPerTurn(0))
+                .average()
+                .orElse(1);
+    }
+
+    private void adjustWindow(AppTurns app, List<EndedTurn> turns, Target target, double now) {
         Applied measured = measure(turns, app.inFlight, turns.getLast().placeInApp, now);
-        Target target = new Target(usualDelay.seconds(), threshold, headroom);
         double chunkTime = turns.stream().mapToDouble(EndedTurn::chunkTime).sum() / turns.size();
         app.weight = app.weight.afterApplied(
                 chunkTime, turns.size() / app.window.size(), measured.delay() <= target.delay());

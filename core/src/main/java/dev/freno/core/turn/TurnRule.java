@@ -62,13 +62,15 @@ final class TurnRule {
     }
 
     /**
-     * Returns the share of the headroom that an app may use. An app with fewer turns in flight than the average app gets
+     * Returns the share of the headroom that an app may use. An app with less work in flight than the average app gets
      * a higher target, so its window grows while the other windows shrink.
+     *
+     * @param work the app's turns in flight, times their {@link TurnLength#workPerTurn}
      */
-    static double headroomOfApp(boolean isLowPriority, int inFlight, double averageInFlight) {
+    static double headroomOfApp(boolean isLowPriority, double work, double averageWork) {
         return isLowPriority
                 ? LOW_PRIORITY_HEADROOM
-                : APP_HEADROOM * Math.clamp(Math.sqrt(averageInFlight / inFlight), 0.75, 1.4);
+                : APP_HEADROOM * Math.clamp(Math.sqrt(averageWork / work), 0.75, 1.4);
     }
 
     /**
@@ -295,10 +297,11 @@ final class TurnRule {
      * How long an app's turns run.
      *
      * @param longest the length of the longest recent turn; NaN while no worker has ended a turn
+     * @param mean the mean length of the recent turns; NaN in the same case
      * @param timeout the silence after which a turn counts as ended
      */
-    record TurnLength(double longest, double timeout) {
-        static final TurnLength UNKNOWN = new TurnLength(Double.NaN, 1.25);
+    record TurnLength(double longest, double mean, double timeout) {
+        static final TurnLength UNKNOWN = new TurnLength(Double.NaN, Double.NaN, 1.25);
 
         private static final double MIN_TIMEOUT = 0.05;
         private static final double MAX_TIMEOUT = 2;
@@ -308,8 +311,18 @@ final class TurnRule {
         /** While the replicas have a backlog, silent workers get this timeout, or this share of a threshold below 1 s. */
         private static final double SILENT_TIMEOUT_WITH_BACKLOG = 0.2;
 
+        private static final double MIN_WORK = 0.001;
+
+        /** A longer turn often includes time in which its worker computes, which costs the replicas nothing. */
+        private static final double MAX_WORK = 0.1;
+
         boolean isKnown() {
             return !Double.isNaN(longest);
+        }
+
+        /** Estimates a turn's work from its time on the primary, so that apps with short and long chunks can be compared. */
+        double workPerTurn(double workIfUnknown) {
+            return isKnown() ? Math.clamp(mean, MIN_WORK, MAX_WORK) : workIfUnknown;
         }
 
         /**
@@ -322,7 +335,8 @@ final class TurnRule {
 
         TurnLength afterEnd(double runTime) {
             double latest = longest > runTime ? 0.9 * longest + 0.1 * runTime : runTime;
-            return new TurnLength(latest, Math.clamp(MARGIN * latest, MIN_TIMEOUT, MAX_TIMEOUT));
+            double latestMean = isKnown() ? 0.9 * mean + 0.1 * runTime : runTime;
+            return new TurnLength(latest, latestMean, Math.clamp(MARGIN * latest, MIN_TIMEOUT, MAX_TIMEOUT));
         }
 
         /**
@@ -345,7 +359,7 @@ final class TurnRule {
 
         /** Shortens the timeout, because a job with a new process for each chunk never ends a turn. */
         TurnLength afterTimeout() {
-            return new TurnLength(longest, Math.max(MIN_TIMEOUT, timeout / 2));
+            return new TurnLength(longest, mean, Math.max(MIN_TIMEOUT, timeout / 2));
         }
 
         /** Returns for how long the chunk of a silent worker may still be one of the primary's active sessions. */

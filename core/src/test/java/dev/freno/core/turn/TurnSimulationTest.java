@@ -74,6 +74,17 @@ class TurnSimulationTest {
                 .allSatisfy(run -> assertThat(run.shareOfLastApp()).isBetween(0.3, 0.7));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.005, 0.1", "0.1, 0.005", "0.01, 0.05", "0.02, 0.2"})
+    void appsWithShortAndLongChunksShareTheReplicaEvenly(double firstChunk, double secondChunk) {
+        // Both apps got a similar number of turns, so the long chunks took up to nine tenths of the replica's time.
+        assertThat(assertLagAndSpeed(1, 0.9, store -> {
+                    store.addApp(8, firstChunk);
+                    store.addApp(8, secondChunk).start = 3;
+                }))
+                .allSatisfy(run -> assertThat(run.shareOfLastApp()).isBetween(0.35, 0.65));
+    }
+
     @Test
     void appWithHeavyChunksDoesNotInheritTheWindowOfLightChunks() {
         assertLagAndSpeed(1, 0.9, store -> {

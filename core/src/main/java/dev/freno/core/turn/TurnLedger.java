@@ -37,7 +37,7 @@ public final class TurnLedger {
     /** For how long after a worker had to wait the store counts as saturated. */
     private static final double SATURATED_SECONDS = 0.5;
 
-    /** The reuse time depends on a lag threshold. A store without replicas has none, and uses this one, in seconds. */
+    /** The lag threshold, in seconds, from which the reuse time is computed if a store has no replicas. */
     private static final double THRESHOLD_WITHOUT_REPLICAS = 1;
 
     private static final double NEVER = Double.NEGATIVE_INFINITY;
@@ -109,8 +109,9 @@ public final class TurnLedger {
     }
 
     /**
-     * An app gets at most one turn beyond its window for each plain check, since an idle gh-ost polls, too. The app runs
-     * one such turn at a time, unless its workers are silent, because their turns outlast their chunks.
+     * Returns whether the app gets an extra turn beyond its window. Each allowed plain check permits only one extra turn,
+     * because gh-ost also polls while idle. Extra turns run one at a time. Silent workers may run several, because a
+     * silent worker's turn lasts longer than its chunk.
      */
     private boolean mayMatchPlainWriters(AppTurns app, double now) {
         return !app.isLowPriority

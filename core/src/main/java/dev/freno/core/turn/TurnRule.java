@@ -384,7 +384,10 @@ final class TurnRule {
         /** While workers wait, a shorter silence means that the node has stalled, as for a garbage collection. */
         private static final double MIN_PAUSE_WHILE_WAITING = 1;
 
-        /** A pause resets the window only if it and the work before it took this multiple of the time that a reset loses. */
+        /**
+         * A reset costs the time in which the window grows back. So a pause resets the window only if this multiple of
+         * that time has passed since the app's previous pause.
+         */
         private static final double TIME_PER_RESET = 10;
 
         boolean resetsWindow(TurnLength length, double now) {

@@ -131,12 +131,29 @@ final class TurnRule {
      *     time during its turn, or even later
      */
     record Applied(int turns, int inFlight, int queued, double runTime, double delay, boolean isSilent) {
+        private static final double LONG_SHARE_OF_THRESHOLD = 0.25;
+
         /**
-         * Returns whether few turns are left in flight, as after each beat of a rare heartbeat on an idle replica.
-         * The chunks of silent workers may still be running then.
+         * Returns whether one probe has found a whole queue applied, and few turns are left in flight, as after each beat
+         * of a rare heartbeat on an idle replica. The chunks of silent workers may still be running then.
          */
         boolean hasCaughtUp() {
-            return !isSilent && turns >= 0.7 * inFlight;
+            return !isSilent && turns >= queued && turns >= 0.7 * inFlight;
+        }
+
+        /**
+         * Returns for how long the last turn ran beyond a quarter of the threshold. A worker that computes after its chunk
+         * ends its turn long after the commit, so the delays of such long turns hide a part of the backlog.
+         */
+        double excessRunTime(double threshold) {
+            return isSilent ? 0 : Math.max(0, runTime - LONG_SHARE_OF_THRESHOLD * threshold);
+        }
+
+        /** Estimates the turns that the replicas apply in a second. Long turns are also measured from their grant. */
+        double rate(double threshold) {
+            double sinceEnd = queued / delay;
+            double sinceGrant = inFlight / (Math.min(runTime, TurnLength.MAX_TIMEOUT) + delay);
+            return excessRunTime(threshold) > 0 ? Math.min(sinceEnd, sinceGrant) : sinceEnd;
         }
     }
 
@@ -193,8 +210,7 @@ final class TurnRule {
             }
             boolean doubles = lastBacklog == INITIAL.backlogAt;
             double targetDelay = isQuiet ? target.delayWithoutBacklog() : target.delay();
-            double rate = applied.queued / applied.delay;
-            double wanted = rate * (applied.runTime + targetDelay);
+            double wanted = applied.rate(target.threshold) * (applied.runTime + targetDelay);
             double weight = Math.min(1, applied.turns / size);
             double useLimit = MAX_GROWTH * applied.inFlight;
             double next;
@@ -208,8 +224,10 @@ final class TurnRule {
                 next = Math.clamp(larger, size, Math.min(size + growth, useLimit));
             }
             next = Math.max(1, next);
-            double grantPeriod = Math.min(applied.delay, targetDelay) + (applied.isSilent ? applied.runTime : 0);
-            double nextSpacing = doubles ? 0 : grantPeriod / (PACE * next);
+            double excessRunTime = applied.excessRunTime(target.threshold);
+            boolean mayCommitEarly = applied.isSilent || excessRunTime > 0;
+            double grantPeriod = Math.min(applied.delay, targetDelay) + (mayCommitEarly ? applied.runTime : 0);
+            double nextSpacing = doubles ? excessRunTime / (MAX_GROWTH * next) : grantPeriod / (PACE * next);
             return new Window(next, lastBacklog, Math.min(nextSpacing, MAX_IDLE_PAUSE), nextGrantAt);
         }
     }

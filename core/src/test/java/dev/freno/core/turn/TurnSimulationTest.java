@@ -236,6 +236,22 @@ class TurnSimulationTest {
         assertLagAndSpeed(1, 0.9, store -> store.addApp(16, 0.02).computeTime = computeTime);
     }
 
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            workers, chunk, compute, lag
+            64,      0.05,  0.3,     1
+            200,     0.02,  1,       1
+            32,      0.1,   0.5,     1.5
+            32,      0.1,   1,       2
+            """)
+    void workersThatComputeBetweenChunksDoNotWriteInBursts(int workers, double chunk, double computeTime, double lag) {
+        // The replica had applied most of a burst before its turns ended, so the window grew and the bursts recurred.
+        assertLagAndSpeed(lag, 0.8, store -> {
+            store.addApp(workers, chunk).computeTime = computeTime;
+            store.measureLagFrom = 10;
+        });
+    }
+
     @Test
     void freeChunksDoNotInflateTheWindowWithoutBound() {
         assertLagAndSpeed(2.5, 0.9, store -> {

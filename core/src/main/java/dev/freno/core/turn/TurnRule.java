@@ -146,13 +146,21 @@ final class TurnRule {
          * ends its turn long after the commit, so the delays of such long turns hide a part of the backlog.
          */
         double excessRunTime(double threshold) {
-            return isSilent ? 0 : Math.max(0, runTime - LONG_SHARE_OF_THRESHOLD * threshold);
+            return isSilent ? 0 : Math.max(0, timeInFlight() - LONG_SHARE_OF_THRESHOLD * threshold);
         }
 
-        /** Estimates the turns that the replicas apply in a second. Long turns are also measured from their grant. */
+        /** Returns for how long the last turn ran before it ended or timed out. */
+        double timeInFlight() {
+            return Math.min(runTime, TurnLength.MAX_TIMEOUT);
+        }
+
+        /**
+         * Estimates the turns that the replicas apply in a second. The chunk of a long turn may have committed soon after
+         * the grant, so the lower of the rates since the grant and since the end counts.
+         */
         double rate(double threshold) {
             double sinceEnd = queued / delay;
-            double sinceGrant = inFlight / (Math.min(runTime, TurnLength.MAX_TIMEOUT) + delay);
+            double sinceGrant = inFlight / (timeInFlight() + delay);
             return excessRunTime(threshold) > 0 ? Math.min(sinceEnd, sinceGrant) : sinceEnd;
         }
     }
@@ -226,7 +234,7 @@ final class TurnRule {
             next = Math.max(1, next);
             double excessRunTime = applied.excessRunTime(target.threshold);
             boolean mayCommitEarly = applied.isSilent || excessRunTime > 0;
-            double grantPeriod = Math.min(applied.delay, targetDelay) + (mayCommitEarly ? applied.runTime : 0);
+            double grantPeriod = Math.min(applied.delay, targetDelay) + (mayCommitEarly ? applied.timeInFlight() : 0);
             double nextSpacing = doubles ? excessRunTime / (MAX_GROWTH * next) : grantPeriod / (PACE * next);
             return new Window(next, lastBacklog, Math.min(nextSpacing, MAX_IDLE_PAUSE), nextGrantAt);
         }

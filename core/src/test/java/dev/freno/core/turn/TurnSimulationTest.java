@@ -253,6 +253,16 @@ class TurnSimulationTest {
     }
 
     @Test
+    void manyWorkersThatComputeForHalfAMinuteAreNotSlowed() {
+        // Their turns were spread over the whole half minute, although each had timed out after two seconds.
+        assertLagAndSpeed(1, 0.9, store -> {
+            store.addApp(100, 0.02).computeTime = 30;
+            store.slowness = _ -> 0;
+            store.seconds = 150;
+        });
+    }
+
+    @Test
     void freeChunksDoNotInflateTheWindowWithoutBound() {
         assertLagAndSpeed(2.5, 0.9, store -> {
             store.addApp(8, 0.02);

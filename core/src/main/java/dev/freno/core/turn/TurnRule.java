@@ -256,6 +256,7 @@ final class TurnRule {
         private static final double FORGETTING = 0.25;
 
         private static final double MIN_SHARE_OF_TURN = 0.25;
+        private static final double MIN_CHUNK_TIME = 0.001;
 
         /** A turn that is longer than this share of the threshold often includes a pause of its worker. */
         private static final double MAX_SHARE_OF_THRESHOLD = 0.25;
@@ -265,8 +266,8 @@ final class TurnRule {
          * remaining time belongs to a single chunk. The remaining time can be short by chance, so it has a lower bound.
          */
         static double estimateChunkTime(double runTime, double reuseTime, double threshold) {
-            return Math.min(
-                    Math.max(runTime - reuseTime, MIN_SHARE_OF_TURN * runTime), MAX_SHARE_OF_THRESHOLD * threshold);
+            double estimate = Math.max(runTime - reuseTime, MIN_SHARE_OF_TURN * runTime);
+            return Math.max(MIN_CHUNK_TIME, Math.min(estimate, MAX_SHARE_OF_THRESHOLD * threshold));
         }
 
         /** Returns for how many turns a turn with this chunk time counts. */

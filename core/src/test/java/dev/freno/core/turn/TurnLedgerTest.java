@@ -79,6 +79,17 @@ class TurnLedgerTest {
     }
 
     @Test
+    void turnThatEndedBeforeTheFirstLagDoesNotMakeLaterTurnsInfinitelyHeavy() {
+        // Without a threshold, the chunk time of that turn was 0.
+        ledger.grantTurn(app, "w1", false, 0);
+        ledger.endTurn("w1", 0.002);
+        ledger.recordLag(0, 1, 0.05);
+        ledger.grantTurn(app, "w1", false, 0.05);
+        ledger.endTurn("w1", 0.052);
+        assertThat(ledger.requestRoom(app, 0.052)).isEqualTo(TurnLimit.NONE);
+    }
+
+    @Test
     void newAppDoesNotWaitForTheUnendedTurnsOfAnotherApp() {
         // Two silent workers filled the window of a healthy store for more than a second.
         ledger.recordLag(0, 1, 0);

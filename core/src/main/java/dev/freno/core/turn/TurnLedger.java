@@ -219,7 +219,8 @@ public final class TurnLedger {
         AppTurns app = turn.app();
         double chunkTime = ChunkWeight.estimateChunkTime(now - turn.grantedAt(), turn.reuseTime(), threshold);
         if (app.overdue.contains(turn)) {
-            // The worker may have exited. If the chunk is really that long, the worker will end the turn later.
+            // A timeout does not show a long chunk, because the worker may have exited.
+            // If the worker ends the turn later, endTurn records the full time.
             chunkTime = Math.min(chunkTime, app.weight.provenChunkTime());
         }
         unapplied.add(new EndedTurn(turn, now, chunkTime, app.inFlight - app.running.size(), unapplied.size() + 1));
@@ -324,7 +325,10 @@ public final class TurnLedger {
         storeWindow = storeWindow.adjust(measure(applied, inFlight, applied.getLast().placeInStore, now), target, now);
     }
 
-    /** Returns the work that is assumed for the turn of a silent worker. If all workers are silent, any value serves. */
+    /**
+     * Returns the mean work per turn of the apps whose workers end their turns, which is assumed for the other apps.
+     * If all workers are silent, all apps get the same value, which cancels out.
+     */
     private double averageWorkPerTurn() {
         return activeApps.stream()
                 .filter(app -> app.length.isKnown())

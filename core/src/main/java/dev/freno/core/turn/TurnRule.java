@@ -8,7 +8,7 @@ package dev.freno.core.turn;
  * <ul>
  *   <li>A {@link Window} limits the turns in flight, like TCP's congestion window, so that the delay stays at a
  *       {@link Target}. Each app has a window, and the store has one for all apps together.
- *   <li>{@link ChunkWeight} lets a turn count as several if its chunks are longer than those the window was found for.
+ *   <li>{@link ChunkWeight} lets a turn count as several if the app's chunks have become longer.
  *   <li>{@link UsualDelay} is the part of the delay that fewer turns would not remove.
  *   <li>{@link PrimaryLimit} limits the turns that run at once.
  *   <li>{@link TurnLength} decides when the turn of a silent worker ends.
@@ -241,10 +241,10 @@ final class TurnRule {
     }
 
     /**
-     * The length of the chunks that an app's window was found for. A purge that passes empty key ranges in 5 ms each gets
+     * The chunk time at which an app's window has reached its size. A purge that passes empty key ranges in 5 ms each gets
      * a large window. Each chunk of 100 ms that follows counts as several turns, until the replicas keep up with such chunks.
      *
-     * @param provenChunkTime the mean chunk time of the recent turns that the replicas have applied within the target
+     * @param provenChunkTime a moving average of the chunk times, which rises only while the delay meets the target
      */
     record ChunkWeight(double provenChunkTime) {
         static final ChunkWeight UNKNOWN = new ChunkWeight(Double.POSITIVE_INFINITY);
@@ -252,7 +252,7 @@ final class TurnRule {
         /** Chunks of the same size differ in their time, so up to this multiple of the proven time counts as one turn. */
         private static final double TOLERANCE = 1.5;
 
-        /** The proven time falls at this share of the rate at which it rises, so chunks of mixed lengths lose no speed. */
+        /** Short chunks lower the average more slowly than long chunks raise it, so a job that has both is not slowed. */
         private static final double FORGETTING = 0.25;
 
         private static final double MIN_SHARE_OF_TURN = 0.25;
@@ -408,7 +408,10 @@ final class TurnRule {
 
         static final Activity NONE = new Activity(0, Double.NEGATIVE_INFINITY, false, MIN_ROUND_TIME);
 
-        /** While workers wait, a shorter silence means that the node has stalled, as for a garbage collection. */
+        /**
+         * Waiting workers are recorded at each run of the node's timer. A gap of less than this many seconds is therefore
+         * a stall of the node, such as a garbage collection, and not a pause of the app.
+         */
         private static final double MIN_PAUSE_WHILE_WAITING = 1;
 
         /**

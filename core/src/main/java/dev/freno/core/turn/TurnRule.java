@@ -133,6 +133,9 @@ final class TurnRule {
     record Applied(int turns, int inFlight, int queued, double runTime, double delay, boolean isSilent) {
         private static final double LONG_SHARE_OF_THRESHOLD = 0.25;
 
+        /** So few turns in flight cannot hide much backlog, and a cautious rate would shrink their window too far. */
+        private static final int FEW_TURNS = 4;
+
         /**
          * Returns whether one probe has found a whole queue applied, and few turns are left in flight, as after each beat
          * of a rare heartbeat on an idle replica. The chunks of silent workers may still be running then.
@@ -161,7 +164,7 @@ final class TurnRule {
         double rate(double threshold) {
             double sinceEnd = queued / delay;
             double sinceGrant = inFlight / (timeInFlight() + delay);
-            return excessRunTime(threshold) > 0 ? Math.min(sinceEnd, sinceGrant) : sinceEnd;
+            return inFlight > FEW_TURNS && excessRunTime(threshold) > 0 ? Math.min(sinceEnd, sinceGrant) : sinceEnd;
         }
     }
 

@@ -26,6 +26,9 @@ final class SimulatedStore {
     IntToDoubleFunction applicationSessions = _ -> 0.02;
 
     double positionInterval = 0.05;
+    /** The share by which the length of a chunk varies. */
+    double chunkJitter = 0.2;
+
     double measureLagFrom;
     double worstLag;
 
@@ -180,10 +183,10 @@ final class SimulatedStore {
     private void runChunk(App app, String worker, double reusableUntil) {
         runningChunks++;
         double chunkTime = app.chunkTime * app.chunkFactor.applyAsDouble(now);
-        schedule(now + jitter(chunkTime), () -> {
+        schedule(now + jitter(chunkTime, chunkJitter), () -> {
             runningChunks--;
             double factor = slowness.applyAsDouble(Math.max(now, replicaBusyUntil));
-            replicate(jitter(chunkTime) * factor, () -> app.appliedWork += chunkTime);
+            replicate(jitter(chunkTime, chunkJitter) * factor, () -> app.appliedWork += chunkTime);
             String next = app.hasNewWorkerForEachChunk ? "w" + workerIds++ : worker;
             schedule(now + jitter(app.computeTime + 0.001) + app.pause.applyAsDouble(now), () -> {
                 if (now < reusableUntil) {
@@ -212,7 +215,11 @@ final class SimulatedStore {
     }
 
     private double jitter(double seconds) {
-        return seconds * random.nextDouble(0.8, 1.2);
+        return jitter(seconds, 0.2);
+    }
+
+    private double jitter(double seconds, double share) {
+        return seconds * random.nextDouble(1 - share, 1 + share);
     }
 
     private double clock() {

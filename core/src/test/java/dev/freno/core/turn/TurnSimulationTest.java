@@ -252,6 +252,16 @@ class TurnSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.3, 1", "0.4, 1.3"})
+    void longChunksOfEqualLengthKeepASteadyWindow(double chunk, double lag) {
+        // The window shrank until no backlog showed, and then doubled again.
+        assertLagAndSpeed(lag, 0.9, store -> {
+            store.addApp(16, chunk);
+            store.chunkJitter = 0.005;
+        });
+    }
+
     @Test
     void manyWorkersThatComputeForHalfAMinuteAreNotSlowed() {
         // Their turns were spread over the whole half minute, although each had timed out after two seconds.

@@ -102,7 +102,7 @@ public final class TurnLedger {
         return app.running.isEmpty() || primary.requestRoom(running, now) ? TurnLimit.NONE : TurnLimit.PRIMARY;
     }
 
-    /** The running turns are taken to be as heavy as the ended ones. */
+    /** Returns the app's turns in flight, each weighted by the mean chunk time of the app's unapplied turns. */
     private static double weighTurnsInFlight(AppTurns app) {
         int ended = app.inFlight - app.running.size();
         return ended > 0 ? app.inFlight * app.weight.weigh(app.unappliedChunkTime / ended) : app.inFlight;

@@ -133,7 +133,7 @@ final class TurnRule {
     record Applied(int turns, int inFlight, int queued, double runTime, double delay, boolean isSilent) {
         private static final double LONG_SHARE_OF_THRESHOLD = 0.25;
 
-        /** So few turns in flight cannot hide much backlog, and a cautious rate would shrink their window too far. */
+        /** Up to this many turns in flight hide little backlog, so the lower rate would shrink the window too far. */
         private static final int FEW_TURNS = 4;
 
         /**
@@ -252,7 +252,7 @@ final class TurnRule {
     record ChunkWeight(double provenChunkTime) {
         static final ChunkWeight UNKNOWN = new ChunkWeight(Double.POSITIVE_INFINITY);
 
-        /** Chunks of the same size differ in their time, so up to this multiple of the proven time counts as one turn. */
+        /** Equal chunks vary in duration, so a chunk counts as one turn up to this multiple of provenChunkTime. */
         private static final double TOLERANCE = 1.5;
 
         /** Short chunks lower the average more slowly than long chunks raise it, so a job that has both is not slowed. */

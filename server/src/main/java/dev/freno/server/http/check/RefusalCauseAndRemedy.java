@@ -29,6 +29,14 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             ReplicationSituation.SPLIT_BRAIN,
             ReplicationSituation.CANNOT_TELL);
 
+    /** Any other failure can come from a dead primary. Behind a proxy, for example, its queries fail on a closed connection. */
+    private static final Set<ProbeFailureKind> FAILURES_OF_A_RUNNING_SERVER = Set.of(
+            ProbeFailureKind.NOT_A_REPLICA,
+            ProbeFailureKind.PRIMARY_UNCLEAR,
+            ProbeFailureKind.NOT_CAUGHT_UP,
+            ProbeFailureKind.NO_DATA,
+            ProbeFailureKind.PARSE);
+
     private static final RefusalCauseAndRemedy PAUSED = new RefusalCauseAndRemedy(
             "An operator has paused all apps.",
             "`freno throttled` shows the pause, who set it, and why. `freno unpause` with the same store ends the pause.");
@@ -113,8 +121,7 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                         .anyMatch(host -> host.status() != HostStatus.SKIPPED
                                 && host.status() != HostStatus.IGNORED
                                 && host.reading() instanceof MetricReading.Failure failed
-                                && (failed.kind() == ProbeFailureKind.CONNECT
-                                        || failed.kind() == ProbeFailureKind.TIMEOUT));
+                                && !FAILURES_OF_A_RUNNING_SERVER.contains(failed.kind()));
     }
 
     public static RefusalCauseAndRemedy of(KnownProblem cause) {

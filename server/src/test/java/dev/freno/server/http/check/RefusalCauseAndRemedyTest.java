@@ -1,0 +1,59 @@
+package dev.freno.server.http.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.store.HostIgnoreRules;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreKey;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.time.Moment;
+import dev.freno.server.sources.HostControls;
+import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.topology.ReplicationSituation;
+import dev.freno.server.stores.topology.TopologyDiagnosis;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The advice for a server without a replication source, which may be a detached copy or a new primary. */
+class RefusalCauseAndRemedyTest {
+    private static final InstanceKey WITHOUT_SOURCE = new InstanceKey("db1", 3306);
+    private static final InstanceKey OTHER = new InstanceKey("db2", 3306);
+    private static final Moment NOW = new Moment(1_000, 1);
+
+    @Test
+    void forgetHostIsAdvisedWhileAllServersAnswer() {
+        assertThat(adviceWhileTheOtherServerHas(ProbeFailureKind.NOT_A_REPLICA)).contains("forget-host");
+    }
+
+    /** Regression: a proxy in front of the dead primary closed the connection, and the advice was to retire the new primary. */
+    @ParameterizedTest
+    @EnumSource(names = {"CONNECT", "TIMEOUT", "QUERY", "AUTH", "STALE", "REPLICATION_BROKEN", "PRIMARY_UNKNOWN"})
+    void forgetHostIsNotAdvisedWhileAnotherServerMayBeDown(ProbeFailureKind failure) {
+        assertThat(adviceWhileTheOtherServerHas(failure))
+                .contains("If your applications write to this server")
+                .doesNotContain("forget-host");
+    }
+
+    private static String adviceWhileTheOtherServerHas(ProbeFailureKind failure) {
+        LiveStore store = new LiveStore(new StoreSpec(
+                new StoreKey("mysql", "shop"), List.of(new MetricSpec("lag", 1, 1_000_000)), HostIgnoreRules.NONE));
+        store.setHosts(List.of(WITHOUT_SOURCE, OTHER), NOW);
+        store.recordReading(WITHOUT_SOURCE, 0, new MetricReading.Failure(ProbeFailureKind.NOT_A_REPLICA, "", 0), NOW);
+        store.recordReading(OTHER, 0, new MetricReading.Failure(failure, "", 0), NOW);
+        HostControls discovered = new HostControls(true, true, Duration.ZERO);
+        StoreReport report = store.report(new DiscoveryStatus("replication", 2, 0L, null, null, discovered))
+                .withTopology(new TopologyDiagnosis(ReplicationSituation.CANNOT_TELL, ""), Set.of());
+        return Objects.requireNonNull(RefusalCauseAndRemedy.of(report.verdict(NOW), report))
+                .remedy();
+    }
+}

@@ -86,6 +86,8 @@ class ChangeRunPostgresIT extends JobsCommandContract {
     @Test
     void vacuumKeepsABackfilledTableFromDoubling(@TempDir Path directory) throws SQLException {
         createEventsOfAnOrdinaryAccount(60_000);
+        // By default, VACUUM leaves dead rows that are on less than 2 % of the pages, as after a small last chunk.
+        execute("alter table all_events set (vacuum_index_cleanup = on)");
         long bytesBefore = queryLong("select pg_table_size('all_events')");
         try (FrenoProcess job = startChangeCommandAs(
                 "keeper", directory, "--vacuum", "--max-rate=20000", "UPDATE \"Events\" SET n = 1 WHERE n = 0")) {

@@ -133,7 +133,10 @@ final class TurnRule {
     record Applied(int turns, int inFlight, int queued, double runTime, double delay, boolean isSilent) {
         private static final double LONG_SHARE_OF_THRESHOLD = 0.25;
 
-        /** Up to this many turns in flight hide little backlog, so the lower rate would shrink the window too far. */
+        /**
+         * With at most this many turns in flight, {@link #rate} measures only from a turn's end. The backlog is small
+         * then, and the lower rate since the grant would shrink the window without need.
+         */
         private static final int FEW_TURNS = 4;
 
         /**
@@ -252,7 +255,7 @@ final class TurnRule {
     record ChunkWeight(double provenChunkTime) {
         static final ChunkWeight UNKNOWN = new ChunkWeight(Double.POSITIVE_INFINITY);
 
-        /** Equal chunks vary in duration, so a chunk counts as one turn up to this multiple of provenChunkTime. */
+        /** Equal chunks vary in duration, so a chunk that takes up to 50 % longer than usual still counts as one turn. */
         private static final double TOLERANCE = 1.5;
 
         /** Short chunks lower the average more slowly than long chunks raise it, so a job that has both is not slowed. */

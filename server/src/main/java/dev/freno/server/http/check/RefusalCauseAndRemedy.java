@@ -29,7 +29,10 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             ReplicationSituation.SPLIT_BRAIN,
             ReplicationSituation.CANNOT_TELL);
 
-    /** Any other failure can come from a dead primary. Behind a proxy, for example, its queries fail on a closed connection. */
+    /**
+     * The probe failures that do not suggest an outage. {@code QUERY} is left out, because a proxy in front of a dead
+     * primary accepts the connection and then closes it.
+     */
     private static final Set<ProbeFailureKind> FAILURES_OF_A_RUNNING_SERVER = Set.of(
             ProbeFailureKind.NOT_A_REPLICA,
             ProbeFailureKind.PRIMARY_UNCLEAR,

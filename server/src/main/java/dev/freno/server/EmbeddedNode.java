@@ -13,7 +13,7 @@ import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.TurnChecks;
 import dev.freno.server.stores.report.StoreListener;
 import dev.freno.server.stores.report.StoreReport;
-import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.topology.ServerStatus;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;

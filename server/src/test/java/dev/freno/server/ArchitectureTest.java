@@ -43,18 +43,20 @@ class ArchitectureTest {
     /** Each top-level package, and the packages that it may import. */
     private static final Map<String, Set<String>> MAY_IMPORT = Map.ofEntries(
             entry("config", Set.of()),
+            entry("topology", Set.of()),
             entry("net", Set.of("config")),
             entry("responses", Set.of("config", "net")),
             entry("events", Set.of("config", "net", "responses")),
             entry("access", Set.of("config", "net", "events")),
-            entry("sources", Set.of("config", "net", "events")),
+            entry("sources", Set.of("config", "topology", "net", "events")),
             entry("group", Set.of("config", "net", "events")),
-            entry("stores", Set.of("config", "net", "events", "sources", "group")),
+            entry("stores", Set.of("config", "topology", "net", "events", "sources", "group")),
             entry("counters", Set.of("config", "net", "responses", "events", "sources", "group", "stores")),
             entry(
                     "http",
                     Set.of(
                             "config",
+                            "topology",
                             "net",
                             "responses",
                             "events",
@@ -66,8 +68,7 @@ class ArchitectureTest {
 
     private static final String FEATURES = ROOT + ".features";
 
-    /** Imports nothing of the server, and so is the one part of {@code stores} that host discovery may use. */
-    private static final String TOPOLOGY = ROOT + ".stores.topology";
+    private static final String TOPOLOGY = ROOT + ".topology";
 
     static final List<String> AREAS = MAY_IMPORT.keySet().stream().sorted().toList();
 
@@ -121,9 +122,8 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage(ROOT + "." + area + "..")
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(Stream.concat(Stream.of(ROOT), Stream.of(forbidden))
-                                .toArray(String[]::new))
-                        .and(not(resideInAPackage(area.equals("sources") ? TOPOLOGY : "none"))))
+                .dependOnClassesThat(resideInAnyPackage(
+                        Stream.concat(Stream.of(ROOT), Stream.of(forbidden)).toArray(String[]::new)))
                 .allowEmptyShould(true)
                 .check(SERVER);
     }
@@ -268,7 +268,6 @@ class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(alwaysTrue(), resideInAPackage(FEATURES + ".."))
-                .ignoreDependency(resideInAPackage(ROOT + ".sources.."), resideInAPackage(TOPOLOGY))
                 .check(SERVER);
     }
 

@@ -2,7 +2,7 @@ package dev.freno.bench.simulation;
 
 import dev.freno.core.position.ReplicationPosition;
 import dev.freno.server.stores.mysql.MariaDbPosition;
-import dev.freno.server.stores.topology.WritePosition;
+import dev.freno.server.topology.WritePosition;
 import java.util.Map;
 
 /**

@@ -1,9 +1,9 @@
 package dev.freno.bench.simulation;
 
 import dev.freno.core.position.ReplicationPosition;
-import dev.freno.server.stores.topology.ServerStatus;
-import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
-import dev.freno.server.stores.topology.WritePosition;
+import dev.freno.server.topology.ServerStatus;
+import dev.freno.server.topology.ServerStatus.SourceChannel;
+import dev.freno.server.topology.WritePosition;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package dev.freno.cli.change;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.topology.ServerStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

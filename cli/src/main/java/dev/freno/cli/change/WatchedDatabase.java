@@ -14,7 +14,7 @@ import dev.freno.server.events.Event;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.stores.probe.AuroraReaders;
 import dev.freno.server.stores.report.StoreReport;
-import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.topology.ServerStatus;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,8 +3,8 @@ package dev.freno.cli.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerStatus;
-import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.topology.ServerStatus;
+import dev.freno.server.topology.ServerStatus.SourceChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

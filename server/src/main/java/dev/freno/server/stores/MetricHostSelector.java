@@ -15,7 +15,7 @@ import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import dev.freno.server.stores.probe.HostHttpChecks;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.topology.ReplicationRoles;
+import dev.freno.server.topology.ReplicationRoles;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

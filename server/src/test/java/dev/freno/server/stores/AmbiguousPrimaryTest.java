@@ -1,8 +1,8 @@
 package dev.freno.server.stores;
 
-import static dev.freno.server.stores.topology.ReplicationSituation.CHANNEL_NOT_RESET;
-import static dev.freno.server.stores.topology.ReplicationSituation.SPLIT_BRAIN;
-import static dev.freno.server.stores.topology.ReplicationSituation.UNCONFIRMED_PROMOTION;
+import static dev.freno.server.topology.ReplicationSituation.CHANNEL_NOT_RESET;
+import static dev.freno.server.topology.ReplicationSituation.SPLIT_BRAIN;
+import static dev.freno.server.topology.ReplicationSituation.UNCONFIRMED_PROMOTION;
 
 import dev.freno.server.stores.ScriptedCluster.Flavor;
 import dev.freno.server.stores.ScriptedCluster.ScriptedDatabase;

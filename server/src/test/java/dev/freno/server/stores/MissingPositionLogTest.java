@@ -7,7 +7,7 @@ import dev.freno.server.CapturedLog;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.HostFailureTracker;
-import dev.freno.server.stores.topology.ServerStatus.Timeline;
+import dev.freno.server.topology.ServerStatus.Timeline;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.mysql.GtidSet;
 import dev.freno.server.stores.mysql.MariaDbPosition;
-import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.topology.ServerStatus.SourceChannel;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -5,7 +5,7 @@ import dev.freno.server.stores.ScriptedCluster.Flavor;
 import dev.freno.server.stores.ScriptedCluster.Interruption;
 import dev.freno.server.stores.ScriptedCluster.ScriptedDatabase;
 import dev.freno.server.stores.ScriptedCluster.Variant;
-import dev.freno.server.stores.topology.ReplicationSituation;
+import dev.freno.server.topology.ReplicationSituation;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;

@@ -1,21 +1,21 @@
 package dev.freno.server.stores;
 
-import static dev.freno.server.stores.topology.ReplicationSituation.CANNOT_TELL;
-import static dev.freno.server.stores.topology.ReplicationSituation.CHANNEL_NOT_RESET;
-import static dev.freno.server.stores.topology.ReplicationSituation.CLEAN_PROMOTION;
-import static dev.freno.server.stores.topology.ReplicationSituation.CLONED_UUID;
-import static dev.freno.server.stores.topology.ReplicationSituation.DETACHED_REPLICA;
-import static dev.freno.server.stores.topology.ReplicationSituation.ERRANT_TRANSACTION;
-import static dev.freno.server.stores.topology.ReplicationSituation.OLD_PRIMARY_RETURNS;
-import static dev.freno.server.stores.topology.ReplicationSituation.PASSIVE_PRIMARY_DOWN;
-import static dev.freno.server.stores.topology.ReplicationSituation.PRIMARY_READ_ONLY;
-import static dev.freno.server.stores.topology.ReplicationSituation.PRIMARY_UNREACHABLE;
-import static dev.freno.server.stores.topology.ReplicationSituation.PROMOTION_WITH_LOST_TRANSACTIONS;
-import static dev.freno.server.stores.topology.ReplicationSituation.SPLIT_BRAIN;
-import static dev.freno.server.stores.topology.ReplicationSituation.STEADY;
-import static dev.freno.server.stores.topology.ReplicationSituation.STRANDED_REPLICA;
-import static dev.freno.server.stores.topology.ReplicationSituation.UNCONFIRMED_PROMOTION;
-import static dev.freno.server.stores.topology.ReplicationSituation.WRITABLE_RELAY;
+import static dev.freno.server.topology.ReplicationSituation.CANNOT_TELL;
+import static dev.freno.server.topology.ReplicationSituation.CHANNEL_NOT_RESET;
+import static dev.freno.server.topology.ReplicationSituation.CLEAN_PROMOTION;
+import static dev.freno.server.topology.ReplicationSituation.CLONED_UUID;
+import static dev.freno.server.topology.ReplicationSituation.DETACHED_REPLICA;
+import static dev.freno.server.topology.ReplicationSituation.ERRANT_TRANSACTION;
+import static dev.freno.server.topology.ReplicationSituation.OLD_PRIMARY_RETURNS;
+import static dev.freno.server.topology.ReplicationSituation.PASSIVE_PRIMARY_DOWN;
+import static dev.freno.server.topology.ReplicationSituation.PRIMARY_READ_ONLY;
+import static dev.freno.server.topology.ReplicationSituation.PRIMARY_UNREACHABLE;
+import static dev.freno.server.topology.ReplicationSituation.PROMOTION_WITH_LOST_TRANSACTIONS;
+import static dev.freno.server.topology.ReplicationSituation.SPLIT_BRAIN;
+import static dev.freno.server.topology.ReplicationSituation.STEADY;
+import static dev.freno.server.topology.ReplicationSituation.STRANDED_REPLICA;
+import static dev.freno.server.topology.ReplicationSituation.UNCONFIRMED_PROMOTION;
+import static dev.freno.server.topology.ReplicationSituation.WRITABLE_RELAY;
 
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.server.stores.ScriptedCluster.Flavor;

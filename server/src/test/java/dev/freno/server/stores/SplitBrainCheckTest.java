@@ -6,7 +6,7 @@ import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.topology.ServerStatus.ClusterView;
+import dev.freno.server.topology.ServerStatus.ClusterView;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;

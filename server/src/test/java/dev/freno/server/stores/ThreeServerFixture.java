@@ -11,7 +11,7 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.stores.mysql.GtidSet;
-import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.topology.ServerStatus.SourceChannel;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -20,7 +20,7 @@ import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreReportNote;
 import dev.freno.server.stores.report.WriterStatistics;
 import dev.freno.server.stores.report.WriterStatistics.WritingAccount;
-import dev.freno.server.stores.topology.ReplicationRoles;
+import dev.freno.server.topology.ReplicationRoles;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

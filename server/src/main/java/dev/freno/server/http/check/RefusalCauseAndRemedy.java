@@ -10,7 +10,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.HostControls;
 import dev.freno.server.stores.report.StoreReport;
-import dev.freno.server.stores.topology.ReplicationSituation;
+import dev.freno.server.topology.ReplicationSituation;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -24,7 +24,7 @@ import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.Checker.CheckExplanation;
 import dev.freno.server.stores.report.StoreReport;
 import dev.freno.server.stores.report.StoreReportNote;
-import dev.freno.server.stores.topology.TopologyDiagnosis;
+import dev.freno.server.topology.TopologyDiagnosis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

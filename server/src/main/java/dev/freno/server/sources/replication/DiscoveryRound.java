@@ -8,7 +8,7 @@ import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.sources.HostControls;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.ReplicationFindings.Problem;
-import dev.freno.server.stores.topology.ChannelRoles;
+import dev.freno.server.topology.ChannelRoles;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

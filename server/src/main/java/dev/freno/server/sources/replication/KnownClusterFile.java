@@ -6,7 +6,7 @@ import dev.freno.server.net.AtomicFiles;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.sources.KnownStandbys;
-import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.topology.ServerIdentity;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.freno.server.sources.replication;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerIdentity;
-import dev.freno.server.stores.topology.ServerMatcher;
+import dev.freno.server.topology.ServerIdentity;
+import dev.freno.server.topology.ServerMatcher;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -9,7 +9,7 @@ import dev.freno.server.sources.replication.MySqlReport.Channel;
 import dev.freno.server.sources.replication.MySqlReport.ClusterMembership;
 import dev.freno.server.sources.replication.MySqlReport.DumpThread;
 import dev.freno.server.sources.replication.MySqlReport.ListedReplica;
-import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.topology.ServerIdentity;
 import java.math.BigInteger;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.freno.server.sources.replication;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerMatcher;
+import dev.freno.server.topology.ServerMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

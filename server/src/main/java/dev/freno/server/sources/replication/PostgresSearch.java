@@ -4,7 +4,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.sources.ReplicationFindings.Problem;
-import dev.freno.server.stores.topology.ServerMatcher;
+import dev.freno.server.topology.ServerMatcher;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -17,7 +17,7 @@ import dev.freno.server.sources.HostDiscoverySource;
 import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.ReplicationFindings.Problem;
-import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.topology.ServerIdentity;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.freno.server.sources.replication;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings.Problem;
-import dev.freno.server.stores.topology.ChannelRoles;
+import dev.freno.server.topology.ChannelRoles;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -10,7 +10,7 @@ import dev.freno.server.net.LoginRenewal;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.ServerLoginProvider;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.topology.ServerIdentity;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.freno.server.sources.replication;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.ReplicationFindings;
-import dev.freno.server.stores.topology.ServerIdentity;
-import dev.freno.server.stores.topology.ServerMatcher;
+import dev.freno.server.topology.ServerIdentity;
+import dev.freno.server.topology.ServerMatcher;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

@@ -2,7 +2,7 @@
  * Host discovery from one address, the seed: it asks the database servers themselves who replicates from whom.
  * {@link dev.freno.server.sources.replication.ReplicationDiscovery} is the entry point. This package only finds
  * servers; the store's topology decides which of them is the primary. Where the search depends on roles, as when a
- * replica is pointed at another cluster, it gets them from {@link dev.freno.server.stores.topology.ChannelRoles}.
+ * replica is pointed at another cluster, it gets them from {@link dev.freno.server.topology.ChannelRoles}.
  *
  * <p>For example, the seed db1 has become a replica in a switchover:
  *

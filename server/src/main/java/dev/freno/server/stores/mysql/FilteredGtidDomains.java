@@ -1,7 +1,7 @@
 package dev.freno.server.stores.mysql;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.topology.ServerStatus.SourceChannel;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

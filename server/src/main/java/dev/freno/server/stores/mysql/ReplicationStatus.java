@@ -12,7 +12,7 @@ import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.ServerVersion;
 import dev.freno.server.stores.probe.QueryResultReader;
-import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.topology.ServerStatus.SourceChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

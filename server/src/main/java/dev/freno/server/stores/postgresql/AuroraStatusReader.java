@@ -1,9 +1,9 @@
 package dev.freno.server.stores.postgresql;
 
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.topology.ServerStatus;
-import dev.freno.server.stores.topology.ServerStatus.Timeline;
-import dev.freno.server.stores.topology.WritePosition;
+import dev.freno.server.topology.ServerStatus;
+import dev.freno.server.topology.ServerStatus.Timeline;
+import dev.freno.server.topology.WritePosition;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;

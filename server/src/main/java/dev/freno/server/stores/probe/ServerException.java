@@ -5,7 +5,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ReconnectPolicy;
-import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.topology.ServerStatus;
 import java.io.IOException;
 import java.net.ConnectException;
 

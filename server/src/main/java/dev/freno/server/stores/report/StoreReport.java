@@ -17,7 +17,7 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
-import dev.freno.server.stores.topology.TopologyDiagnosis;
+import dev.freno.server.topology.TopologyDiagnosis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.freno.server.features.writers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.ReplicationRoles;
+import dev.freno.server.topology.ReplicationRoles;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
-import dev.freno.server.stores.topology.ServerIdentity;
+import dev.freno.server.topology.ServerIdentity;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

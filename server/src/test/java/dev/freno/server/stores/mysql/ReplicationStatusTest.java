@@ -10,7 +10,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.QueryResult;
-import dev.freno.server.stores.topology.ServerStatus.SourceChannel;
+import dev.freno.server.topology.ServerStatus.SourceChannel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

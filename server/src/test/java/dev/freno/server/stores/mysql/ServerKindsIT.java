@@ -16,7 +16,7 @@ import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.topology.ServerStatus;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;

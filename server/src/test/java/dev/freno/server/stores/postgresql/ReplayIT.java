@@ -14,7 +14,7 @@ import dev.freno.server.stores.postgresql.PostgresMetricQuery.CustomSelect;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
-import dev.freno.server.stores.topology.ServerStatus;
+import dev.freno.server.topology.ServerStatus;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;

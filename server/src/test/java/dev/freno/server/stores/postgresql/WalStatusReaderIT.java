@@ -11,7 +11,7 @@ import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.topology.WritePosition;
+import dev.freno.server.topology.WritePosition;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.freno.server.stores.postgresql;
 
-import dev.freno.core.position.PrimaryPositionHistory;
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.MetricReading.Failure;
@@ -23,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -66,22 +64,6 @@ final class StandbyLagReader {
             """;
 
     /**
-     * Reads the primary's identity and WAL positions, and the {@code application_name} that it had while it was a
-     * standby.
-     */
-    private static final String POSITION = """
-            select system_identifier, substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8), pg_current_wal_flush_lsn() - '0/0',
-              coalesce(
-                case when pg_has_role('pg_read_all_settings', 'usage')
-                  then substring(current_setting('primary_conninfo') from 'application_name=''?([^ ''&]+)') end,
-                current_setting('cluster_name')),
-              host(inet_server_addr()),
-              pg_current_wal_insert_lsn() - '0/0', pg_current_snapshot(),
-              extract(epoch from current_setting('wal_writer_delay')::interval) * 1000000000
-            from pg_control_system()
-            """;
-
-    /**
      * Tests whether the primary may have been a standby, and whether it certainly was one whose settings hide its name. A
      * primary also starts a new timeline by a point-in-time recovery, or when Pacemaker restarts it in recovery and
      * promotes it. It has then replayed more WAL than it has received by streaming. So has a standby that was restarted
@@ -114,19 +96,11 @@ final class StandbyLagReader {
     /** A connected standby confirms new WAL within this time, even while its replay is paused. */
     private static final double CONFIRMATION_SECONDS = 0.5;
 
-    /** The largest expected size of a WAL record. */
-    private static final long RECORD_BYTES = 4 * WalFlushTracker.WAL_PAGE_BYTES;
-
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final TimeSource moments;
-    private PrimaryPositionHistory clock = new PrimaryPositionHistory();
-    private WalFlushTracker commits = new WalFlushTracker();
+    private final PrimaryWalHistory history = new PrimaryWalHistory();
     private final WalSenderTracker senders = new WalSenderTracker();
-    private String systemIdAndTimeline = "";
-    /** The primary's latest flush position that was at the end of a WAL record rather than at a page boundary. */
-    private long recordEnd;
-
     private final ExpectedStandbys expected = new ExpectedStandbys();
 
     /** The standbys as host discovery saves them; null in a store with a list of hosts. */
@@ -145,11 +119,7 @@ final class StandbyLagReader {
         synchronized (before) {
             expected.inheritStateFrom(before.expected);
             senders.inheritStateFrom(before.senders);
-            // Copy the recorded WAL positions of the primary instead of sharing them, because the old store instance
-            // keeps updating them until the configuration reload has finished.
-            clock = before.clock.copy();
-            systemIdAndTimeline = before.systemIdAndTimeline;
-            recordEnd = before.recordEnd;
+            history.inheritStateFrom(before.history);
         }
     }
 
@@ -165,7 +135,7 @@ final class StandbyLagReader {
             nextSlotsNanos = askedNanos + SLOTS_INTERVAL_NANOS;
         }
         // Read the primary's position first, so that a standby that has caught up is at or past that position.
-        QueryResult position = primary.query(POSITION);
+        QueryResult position = primary.query(PrimaryWalHistory.POSITION);
         FormerRole formerRole = mayHavePromotedStandby(position) ? readFormerRole(primary) : FormerRole.NO_STANDBY;
         return computeLags(position, formerRole, primary.query(STANDBYS), askedNanos, disconnectPolicy);
     }
@@ -186,11 +156,8 @@ final class StandbyLagReader {
     private synchronized boolean mayHavePromotedStandby(QueryResult position) {
         AtomicReference<KnownStandbys> saved = savedStandbys;
         KnownStandbys known = saved == null ? expected.toKnownStandbys() : Objects.requireNonNull(saved.get());
-        return !known.names().isEmpty() && timelineOf(position).compareTo(known.systemIdAndTimeline()) > 0;
-    }
-
-    private static String timelineOf(QueryResult position) {
-        return position.firstRowText(0) + "/" + position.firstRowText(1);
+        return !known.names().isEmpty()
+                && PrimaryWalHistory.timelineOf(position).compareTo(known.systemIdAndTimeline()) > 0;
     }
 
     synchronized Map<InstanceKey, StandbyOrSlotReading> computeLags(
@@ -199,7 +166,7 @@ final class StandbyLagReader {
             QueryResult standbys,
             long askedNanos,
             DisconnectPolicy disconnectPolicy) {
-        long written = recordPrimaryPosition(position, askedNanos);
+        long written = history.recordPrimaryPosition(position, askedNanos);
         if (standbys.rows().stream().anyMatch(standby -> "t".equals(standby[3]))) {
             String why = "the account may not see how far the standbys are behind: GRANT pg_monitor to it";
             return Map.of(
@@ -216,11 +183,11 @@ final class StandbyLagReader {
                 .filter(standby -> !isReplacedSender(standby, live, askedNanos))
                 .toList();
         for (@Nullable Object[] standby : counted) {
-            long replayed = effectiveReplayLsn(parseLong(standby[2]), parseLong(standby[4]), written);
+            long replayed = history.effectiveReplayLsn(parseLong(standby[2]), parseLong(standby[4]), written);
             // A standby can have two WAL senders until the dead one times out. The worse lag counts.
             lags.merge(
                     findNameInChecks(standby, counted),
-                    new StandbyOrSlotReading(computeLag(walPosition(replayed), askedNanos), false),
+                    new StandbyOrSlotReading(history.computeLag(replayed, askedNanos), false),
                     (one, other) -> lagSeconds(one.reading()) > lagSeconds(other.reading()) ? one : other);
         }
         return lags;
@@ -240,27 +207,6 @@ final class StandbyLagReader {
         return sendersAtAddress == 1
                 ? StandbyNames.withAddress(sender.name(), standby[1])
                 : StandbyNames.withProcess(sender.name(), sender.pid());
-    }
-
-    /** Records the primary's WAL position, and returns its flush LSN. */
-    private long recordPrimaryPosition(QueryResult position, long askedNanos) {
-        @Nullable Object[] primary = position.rows().getFirst();
-        if (!timelineOf(position).equals(systemIdAndTimeline)) {
-            clock = new PrimaryPositionHistory();
-            commits = new WalFlushTracker();
-            systemIdAndTimeline = timelineOf(position);
-            recordEnd = 0;
-        }
-        long written = parseLong(primary[2]);
-        recordEnd = written % WalFlushTracker.WAL_PAGE_BYTES == 0 ? recordEnd : written;
-        long completeNanos = commits.commitsFlushedUntilNanos(
-                String.valueOf(primary[6]),
-                written,
-                parseLong(primary[5]),
-                (long) Double.parseDouble(String.valueOf(primary[7])),
-                askedNanos);
-        clock.recordPosition(walPosition(written), askedNanos, completeNanos);
-        return written;
     }
 
     private static WalSender parseSender(@Nullable Object[] standby) {
@@ -283,13 +229,14 @@ final class StandbyLagReader {
                 && live.stream()
                         .anyMatch(other -> other.name().equals(sender.name())
                                 && other.address().equals(sender.address()))
-                && lagSeconds(computeLag(walPosition(parseLong(standby[4])), askedNanos)) > CONFIRMATION_SECONDS;
+                && lagSeconds(history.computeLag(parseLong(standby[4]), askedNanos)) > CONFIRMATION_SECONDS;
     }
 
     /** Returns a reading for each standby that is not connected, and for each physical slot of an unknown standby. */
     private Map<InstanceKey, StandbyOrSlotReading> findMissingStandbys(
             List<WalSender> live, FormerStandby primary, long askedNanos, DisconnectPolicy disconnectPolicy) {
         AtomicReference<KnownStandbys> saved = savedStandbys;
+        String systemIdAndTimeline = history.systemIdAndTimeline();
         KnownStandbys known = saved == null ? null : saved.get();
         if (known != null) {
             expected.adopt(known, systemIdAndTimeline, askedNanos);
@@ -327,42 +274,8 @@ final class StandbyLagReader {
         return lag instanceof Value value ? value.value() : Double.POSITIVE_INFINITY;
     }
 
-    /**
-     * Returns a standby's effective replay LSN. While nothing commits, the primary flushes whole WAL pages, so the last
-     * WAL record is incomplete and cannot be replayed. A standby that lacks only that record counts as caught up. If
-     * replay hangs at exactly that record, freno notices at the next commit.
-     */
-    private long effectiveReplayLsn(long replayed, long received, long written) {
-        boolean hasAll = written % WalFlushTracker.WAL_PAGE_BYTES == 0
-                && replayed >= recordEnd
-                && received >= written
-                && written - replayed < RECORD_BYTES;
-        return hasAll ? Math.max(replayed, written) : replayed;
-    }
-
     private static long parseLong(@Nullable Object cell) {
         return Long.parseLong(String.valueOf(cell));
-    }
-
-    private static WalPosition walPosition(long bytes) {
-        return new WalPosition("", 0, bytes);
-    }
-
-    /**
-     * Returns a standby's lag in seconds. Returns a failure if the standby has not reached the oldest LSN that freno
-     * has sampled on the primary, because the lag then has no upper bound.
-     */
-    private MetricReading computeLag(WalPosition replayed, long askedNanos) {
-        OptionalLong completeNanos = clock.replicaCaughtUpToNanos(replayed);
-        return completeNanos.isPresent()
-                ? new Value(Math.max(0, (askedNanos - completeNanos.getAsLong()) / NANOS_PER_SECOND), askedNanos)
-                : new Failure(
-                        ProbeFailureKind.NOT_CAUGHT_UP,
-                        "it still lacks what the primary had written when freno first asked, "
-                                + WalConsumerMonitor.formatDuration(
-                                        (askedNanos - clock.oldestSampleNanos()) / NANOS_PER_SECOND)
-                                + " ago",
-                        askedNanos);
     }
 
     private StandbyOrSlotReading disconnectedStandbyReading(

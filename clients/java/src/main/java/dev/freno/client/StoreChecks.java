@@ -3,6 +3,8 @@ package dev.freno.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Sends the checks of one app for one store. While the node gives turns, each worker sends its own requests. Otherwise
@@ -21,6 +23,11 @@ final class StoreChecks {
     private final CoalescedCheck sharedByWorkers;
     private final ThreadLocal<Worker> threadWorkers = ThreadLocal.withInitial(Worker::forCurrentThread);
     private final TaskWorkers taskWorkers = new TaskWorkers();
+    private final RequestSlots turnSlots = new RequestSlots();
+
+    /** Separate from {@link #turnSlots}, whose requests may be waiting for the turn that a notice ends. */
+    private final RequestSlots noticeSlots = new RequestSlots();
+
     private volatile boolean givesTurns;
 
     StoreChecks(CheckRequest checkRequest, CheckTransport transport) {
@@ -47,10 +54,55 @@ final class StoreChecks {
         return plain.currentAnswer(checkRequest).thenApply(sharedByWorkers::recordAnswer);
     }
 
-    /** Asks for a turn with a request of the worker's own, which ends the worker's previous turn. */
-    CompletableFuture<Answer> requestTurn(Worker worker, Duration wait) {
+    /**
+     * Asks for a turn with a request of the worker's own, which ends the worker's previous turn. Cancel the future to stop
+     * waiting.
+     *
+     * @param slotWaitNanos how long to wait for a free request slot. After that time, a plain check is sent instead
+     * @param wait supplies the time for which the node may hold the request, at the moment of sending
+     */
+    CompletableFuture<Answer> requestTurn(Worker worker, long slotWaitNanos, Supplier<Duration> wait) {
+        CompletableFuture<Answer> result = new CompletableFuture<>();
+        CompletableFuture<Boolean> slot =
+                turnSlots.acquireSlot().completeOnTimeout(false, slotWaitNanos, TimeUnit.NANOSECONDS);
+        cancelAfter(result, slot);
+        // The requests that occupy the slots may be waiting for the end of this worker's previous turn.
+        CompletableFuture<?> ready = slot.isDone() ? slot : endTurn(worker);
+        var unused = ready.thenCompose(ended -> slot)
+                .thenCompose(hasSlot -> hasSlot ? sendInSlot(worker, wait.get(), result) : checkPlainly())
+                .whenComplete((answer, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(failure);
+                    } else if (!result.complete(answer) && answer.isTurn()) {
+                        var ignored = sendEndOfTurn(worker);
+                    }
+                });
+        return result;
+    }
+
+    private CompletableFuture<Answer> sendInSlot(Worker worker, Duration wait, CompletableFuture<Answer> result) {
         worker.releaseTurn();
-        return transport.sendCheck(checkRequest.forWorker(worker.id()), wait);
+        return CompletableFuture.completedFuture(checkRequest.forWorker(worker.id()))
+                .thenCompose(request -> {
+                    CompletableFuture<Answer> sent = transport.sendCheck(request, wait);
+                    cancelAfter(result, sent);
+                    return sent;
+                })
+                .whenComplete((answer, failure) -> {
+                    turnSlots.releaseSlot();
+                    if (failure != null) {
+                        // The node may have granted the turn just before the request was cancelled.
+                        var unused = sendEndOfTurn(worker);
+                    }
+                });
+    }
+
+    private static void cancelAfter(CompletableFuture<?> result, CompletableFuture<?> step) {
+        var unused = result.whenComplete((value, failure) -> {
+            if (!step.isDone()) {
+                step.cancel(false);
+            }
+        });
     }
 
     /** Returns the answer to a shared request, which can be the turn of another worker. Does not wait for a turn. */
@@ -80,8 +132,18 @@ final class StoreChecks {
 
     /** Ends the worker's turn, if the worker holds one. The future completes soon, and never fails. */
     CompletableFuture<?> endTurn(Worker worker) {
-        return worker.releaseTurn()
-                ? transport.sendNotice(checkRequest.toEndTurnOf(worker.id()))
-                : CompletableFuture.completedFuture(true);
+        return worker.releaseTurn() ? sendEndOfTurn(worker) : CompletableFuture.completedFuture(true);
+    }
+
+    private CompletableFuture<?> sendEndOfTurn(Worker worker) {
+        return noticeSlots
+                .acquireSlot()
+                .thenCompose(hasSlot -> transport.sendNotice(checkRequest.toEndTurnOf(worker.id())))
+                .handle((sent, failure) -> {
+                    noticeSlots.releaseSlot();
+                    return true;
+                })
+                .copy() // A stage that has timed out would not run, and so not release the slot.
+                .completeOnTimeout(false, CheckTransport.NOTICE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     }
 }

@@ -127,11 +127,17 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
         if (!store.checks().givesTurns()) {
             return store.checks().shareRequest(store.worker());
         }
+        return cancelWithPermission(
+                store.checks().requestTurn(store.worker(), remainingWaitNanos(), this::beginTurnRequest));
+    }
+
+    /** Records that a request for a turn is being sent, and returns how long the node may hold that request. */
+    private Duration beginTurnRequest() {
         long leftMillis = Math.max(0, TimeUnit.NANOSECONDS.toMillis(remainingWaitNanos())) + 1;
         long waitMillis = Math.min(leftMillis, (hasRequestedTurn ? TURN_WAIT : FIRST_TURN_WAIT).toMillis());
         hasRequestedTurn = true;
         nextTurnRequestNanos = System.nanoTime() + BETWEEN_TURN_REQUESTS_NANOS;
-        return cancelWithPermission(store.checks().requestTurn(store.worker(), Duration.ofMillis(waitMillis)));
+        return Duration.ofMillis(waitMillis);
     }
 
     private <T> CompletableFuture<T> cancelWithPermission(CompletableFuture<T> waiting) {

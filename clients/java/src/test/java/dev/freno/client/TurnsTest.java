@@ -92,20 +92,43 @@ class TurnsTest {
         assertThat(nextCheck().answer(TURN).worker()).isNotIn("", holder);
     }
 
+    /** Each waiting task had a request in flight, so 2,000 virtual threads opened 1,900 sockets. */
     @Test
-    void hundredsOfTasksEachWaitForTheirOwnTurn() {
+    void hundredsOfTasksGetTheirOwnTurnsWithFewRequestsAtOnce() {
         List<CompletableFuture<Void>> permissions = Stream.generate(() -> throttler.permission(Duration.ZERO))
                 .limit(300)
                 .toList();
         assertThat(checks).as("requests before the node has given a turn").hasSize(1);
 
         nextCheck().answer(LONG_TURN);
-        Wait.until("the requests of the other tasks", () -> checks.size() == 299);
+        Wait.until("the requests of the other tasks", () -> checks.size() >= RequestSlots.MAX_REQUESTS);
 
         assertThat(permissions).filteredOn(CompletableFuture::isDone).hasSize(1);
-        assertThat(checks).extracting(Check::worker).doesNotHaveDuplicates();
-        checks.forEach(check -> check.answer(TURN));
+        List<String> workers = new ArrayList<>();
+        while (workers.size() < 299) {
+            assertThat(checks.size()).isLessThanOrEqualTo(RequestSlots.MAX_REQUESTS);
+            workers.add(nextCheck().answer(TURN).worker());
+        }
+        assertThat(workers).doesNotHaveDuplicates();
         assertThat(permissions).allSatisfy(permission -> assertThat(permission).succeedsWithin(SOON));
+    }
+
+    @Test
+    void workerWithoutARequestSlotEndsItsTurnAndKeepsItsLongestWait() {
+        String holder = permitAfter(throttler, TURN).get(0).worker();
+        List<CompletableFuture<Void>> others = Stream.generate(() -> throttler.permission(Duration.ZERO))
+                .limit(2L * RequestSlots.MAX_REQUESTS)
+                .toList();
+        checks.clear();
+
+        throttler.permissionForCurrentThread(Duration.ZERO).cancel(true);
+        assertThat(endedTurns).singleElement().asString().contains(holder);
+        assertThat(permitAfter(throttler.withLongestWait(Duration.ofMillis(50)), FakeFreno.OK))
+                .extracting(Check::worker)
+                .containsExactly("");
+
+        others.forEach(permission -> permission.cancel(true));
+        Wait.until("the end of the cancelled turns", () -> endedTurns.size() > RequestSlots.MAX_REQUESTS);
     }
 
     @Test

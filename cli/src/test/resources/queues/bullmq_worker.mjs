@@ -7,6 +7,11 @@ for (let number = 0; number < Number(process.env.TASKS); number++) {
   await queue.add("backfill", { number });
 }
 
-const backfill = (job) => console.log(`ran ${job.data.number} after ${job.attemptsMade} retries`);
+// Regression: the recipe dropped the signal, so cancelJob did nothing.
+function backfill(job, token, signal) {
+  worker.cancelJob(job.id);
+  if (token && signal.aborted) console.log(`ran ${job.data.number} after ${job.attemptsMade} retries`);
+}
+
 const worker = new Worker("bulk", inTurns(backfill), { connection, concurrency: Number(process.env.WORKERS) });
 worker.on("active", () => console.log("fetched"));

@@ -10,7 +10,8 @@ for (let number = 0; number < Number(process.env.TASKS); number++) {
   await boss.send("bulk", { number });
 }
 
-async function backfill(job) {
+// Regression: the recipe passed the job itself, while boss.work passes an array.
+async function backfill([job]) {
   if (job.data.fails) throw new Error("this task fails");
   const { retryCount } = await boss.getJobById("bulk", job.id);
   console.log(`ran ${job.data.number} after ${retryCount} retries`);

@@ -247,7 +247,7 @@ final class ProbedServers {
                         || (roles().primaries().isEmpty()
                                 && primary.replicationChannels().isEmpty()
                                 && primary.acceptsWrites()))
-                && (findsAllReplicas || !Collections.disjoint(skipped, listed))
+                && (findsAllReplicas || hasSkippedHosts())
                 && (clusterServers().isOnlyCountedServer(primary) || reportsAuroraReaders(primary));
     }
 
@@ -258,6 +258,10 @@ final class ProbedServers {
                 && state != null
                 && state.replicas().isAuroraMySql()
                 && roles().isPrimaryWithoutLag(server.key);
+    }
+
+    boolean hasSkippedHosts() {
+        return !Collections.disjoint(skipped, listed);
     }
 
     /** Returns whether at least two of the store's hosts are neither ignored nor skipped. */

@@ -20,16 +20,20 @@ import dev.freno.server.config.Secret;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.IdleStoreSettings;
+import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.turn.ReplicaProgress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -412,5 +416,34 @@ class RunningStoreTest {
         assertThat(report.failureStartNanos(report.state().spec().metrics().getFirst(), server.address))
                 .isNull();
         assertThat(report.refusal()).isEqualTo(WriteRefusalPeriod.NONE);
+    }
+
+    /** A heartbeat on a logical subscriber limited no turns, because that server reports itself as a primary. */
+    @Test
+    void ageThatAPrimaryReportsLimitsTurnsButItsOwnPositionDoesNot() {
+        store.close();
+        setup.lag = ServerSettings.LagMethod.BY_POSITION;
+        setup.findsAllReplicas = true;
+        store = setup.buildStore().listHosts(server).advanceTime(SECOND);
+        assertThat(replicaProgress()).isEqualTo(ReplicaProgress.Unmeasured.NO_REPLICAS);
+
+        store.close();
+        setup.others =
+                List.of(new MetricSpec("heartbeat", 1, SECOND.toNanos(), MetricUnitKind.AGE, false, ProbeTarget.ALL));
+        server.number = 0.4;
+        store = setup.buildStore().listHosts(server).advanceTime(SECOND.multipliedBy(3));
+        assertThat(replicaProgress())
+                .isInstanceOfSatisfying(
+                        ReplicaProgress.Measured.class,
+                        progress -> assertThat(progress.lag()).isBetween(0.4, 1.0));
+    }
+
+    private ReplicaProgress replicaProgress() {
+        return new Checker(
+                        new StoreRegistry(Set.of("mysql"), List.of(store.live)),
+                        new ScriptedGroup(),
+                        store::currentMoment,
+                        () -> 0)
+                .replicaProgress(store.live, store.currentMoment());
     }
 }

@@ -1444,7 +1444,7 @@ components:
         Past:
           type: array
           items: {type: [number, 'null']}
-          description: The highest load in each 5-second step of the last 15 minutes, oldest first
+          description: The highest value in each 5-second step of the last 15 minutes, as a multiple of the threshold, oldest first
         PastTo: {type: integer, description: The end of the last step of `Past`}
         Writers: {$ref: '#/components/schemas/Writers'}
         Hosts:

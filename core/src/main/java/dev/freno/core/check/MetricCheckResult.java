@@ -73,6 +73,11 @@ public record MetricCheckResult(
         return value == 0 ? 0 : value / threshold;
     }
 
+    /** Returns the value as a multiple of the threshold. Unlike the load, this ratio contains no prediction. */
+    public double valueRatio() {
+        return Math.min(ratioToThreshold(value, threshold), MAX_LOAD);
+    }
+
     /** Returns the load rounded up to thousandths, so that a load just above 1 is never reported as 1. */
     public double roundedLoadRatio() {
         return roundLoadRatioUp(load);

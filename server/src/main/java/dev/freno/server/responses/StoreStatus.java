@@ -46,7 +46,7 @@ public record StoreStatus(
         List<HostStatusRow> hosts,
         @Nullable List<SecondaryMetricHostRow> otherHosts) {
     /**
-     * A store's highest load in each five-second step of the last 15 minutes.
+     * A store's highest value in each five-second step of the last 15 minutes, as a multiple of the threshold.
      *
      * @param loads the loads, oldest first; null for a step in which the store lacked a value
      * @param endMillis the end of the last step in epoch milliseconds; null if the node reports no loads

@@ -13,6 +13,7 @@ import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.responses.ExplainCheckResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -138,5 +139,25 @@ class TurnReportsTest {
         String text = explain(node).whyNoTurns();
         assertThat(text).startsWith("main1 gives no turns: ").contains(cause);
         assertThat(text.contains("MetricIsAge")).isEqualTo(suggestsMetricIsAge);
+    }
+
+    /** Regression: the chart showed the load, which passes 1 whenever a lag below the threshold grows quickly. */
+    @Tag("all-features")
+    @Test
+    void chartShowsTheLagWithoutItsGrowth() throws IOException {
+        StoreWithTurns store = new StoreWithTurns(node);
+        node.moments.advance(Duration.ofSeconds(1));
+        store.recordLag(0);
+        store.recordLag(30);
+        assertThat(node.get("/now").body()).contains("\"Load\":1.5");
+
+        node.moments.advance(Duration.ofSeconds(5));
+
+        assertThat(readStoreStatus().getNumbers("Past")).last().isEqualTo(0.5);
+    }
+
+    private JsonFields readStoreStatus() throws IOException {
+        return JsonFields.parse(node.get("/now").body().getBytes(StandardCharsets.UTF_8)).getObjects("Stores").stream()
+                .filter(store -> store.getString("Short").equals("main1")).findFirst().orElseThrow();
     }
 }

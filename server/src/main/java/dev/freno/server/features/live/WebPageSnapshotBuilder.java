@@ -145,7 +145,7 @@ final class WebPageSnapshotBuilder {
             if (!runAndLogStoreErrors(store.key(), () -> {
                 CheckVerdict.MetricsVerdict verdict = node.stores().evaluateStore(store, now);
                 boolean hasValue = verdict.decisive().reason().hasMeasuredValue();
-                float load = hasValue ? (float) verdict.decisive().roundedLoadRatio() : Float.NaN;
+                float load = hasValue ? (float) verdict.decisive().valueRatio() : Float.NaN;
                 history.recordLoad(now.epochMillis(), load);
             })) {
                 history.recordLoad(now.epochMillis(), Float.NaN);

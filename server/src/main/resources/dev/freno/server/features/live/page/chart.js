@@ -41,15 +41,18 @@ const runs = (values, there) => values.reduce((runs, value, i) => {
 /** Sparks have a point for every 5 s. They show the last 15 minutes, or as much as is known after a start. */
 export const sparkSteps = stores => Math.max(1, ...stores.map(store => store.past.length))
 
+/** The present point of a spark. The store's `load` would not fit the axis, because that number includes a prediction. */
+const valueRatio = ({ value, threshold }) => value && Math.min(1000, value / threshold)
+
 /** The load at the upper edge of the sparks of these stores: a power of two that none has exceeded, so that no curve is cut off. */
-export const sparkTop = stores => 2 ** Math.ceil(Math.log2(Math.max(8, ...stores.map(store => Math.max(store.load ?? 0, ...store.past)))))
+export const sparkTop = stores => 2 ** Math.ceil(Math.log2(Math.max(8, ...stores.map(store => Math.max(valueRatio(store) ?? 0, ...store.past)))))
 
 /**
- * A store's load over the last `steps` points, from 0 to the threshold below the line, and from there to `top` above it. Cells share one scale, on
+ * A store's value over the last `steps` points, from 0 to the threshold below the line, and from there to `top` above it. Cells share one scale, on
  * which each doubling above the threshold is one step. A spark that stands `alone` is linear there, so that steady growth looks steady.
  */
 export function spark(canvas, store, steps, top, alone) {
-  const loads = [...store.past, store.load]
+  const loads = [...store.past, valueRatio(store)]
   const { ctx, width, height } = prepare(canvas), line = Math.round(height * (alone ? .75 : .42)), gap = alone ? 0 : 14
   const x = i => (width - gap) * (i + steps + 1 - loads.length) / steps // The past of a new store ends now, too.
   const y = load => load <= 1 ? height - 1 - load * (height - 1 - line) : line - (alone ? (load - 1) / (top - 1) : Math.log2(load) / Math.log2(top)) * (line - 2)

@@ -157,9 +157,13 @@ public final class StoreTimeSeries {
         if (one.reason() == CheckReason.NOT_COLLECTED_YET || other.reason() == CheckReason.NOT_COLLECTED_YET) {
             return one.reason() != CheckReason.NOT_COLLECTED_YET;
         }
-        return one.reason().hasMeasuredValue()
-                ? other.reason().hasMeasuredValue() && one.load() > other.load()
-                : other.reason().hasMeasuredValue();
+        if (!one.reason().hasMeasuredValue() || !other.reason().hasMeasuredValue()) {
+            return other.reason().hasMeasuredValue();
+        }
+        // The load cannot rank the states: a low lag that grows can have a higher load than a lag above the threshold.
+        return isThrottlingState(one) == isThrottlingState(other)
+                ? one.valueRatio() > other.valueRatio()
+                : isThrottlingState(one);
     }
 
     /**

@@ -95,4 +95,14 @@ class StoreMetricSamplerTest {
         assertThat(trace.takeSample().seriesByHost()).containsOnlyKeys(R1_LAG);
         assertThat(trace.takeSample().seriesByHost()).isEmpty();
     }
+
+    /** Regression: a low lag with a high load hid the highest lag of the same step, even a lag above the threshold. */
+    @Test
+    void sampleRecordsTheHighestLagRatherThanTheHighestLoad() {
+        for (double highest : new double[] {0.8, 1.2}) {
+            trace.onMetricResults(List.of(new MetricCheckResult("lag", CheckReason.OK, 0.4, 1, SimulatedHistoryNode.R1, 0, null, 1.4)));
+
+            assertThat(worstFinding(highest)).isEqualTo(at(highest));
+        }
+    }
 }

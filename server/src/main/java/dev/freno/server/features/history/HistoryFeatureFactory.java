@@ -56,7 +56,7 @@ public final class HistoryFeatureFactory implements FeatureFactory {
         public @Nullable StoreListener createStoreListener(LiveStore store) {
             return isEnabled
                     ? samplers.computeIfAbsent(
-                            store, added -> new StoreMetricSampler(added.state().spec()))
+                            store, added -> new StoreMetricSampler(added.state().spec(), node.moments()))
                     : null;
         }
 
@@ -65,7 +65,7 @@ public final class HistoryFeatureFactory implements FeatureFactory {
             for (LiveStore store : node.stores().allStores()) {
                 StoreMetricSampler sampler = samplers.get(store);
                 if (sampler != null) {
-                    samples.put(store.key(), sampler.takeSample());
+                    samples.put(store.key(), sampler.takeSample(node.group().isLeader()));
                 }
             }
             waits.moveWaitsTo(samples);

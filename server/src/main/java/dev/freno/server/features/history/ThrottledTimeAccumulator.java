@@ -87,9 +87,12 @@ public final class ThrottledTimeAccumulator {
         MetricCheckResult worst = store.worstMetricState(step);
         if (worst != null) {
             firstRecordMillis = Math.min(firstRecordMillis, atMillis);
-            refusedMillis += StoreTimeSeries.isThrottlingState(worst) ? millis : 0;
-            missingValueMillis +=
-                    StoreTimeSeries.isThrottlingState(worst) && !worst.reason().hasMeasuredValue() ? millis : 0;
+            }
+        if (worst != null && StoreTimeSeries.isThrottlingState(worst)) {
+            long measuredMillis = store.waits().refusingMillis(step);
+            long refusingMillis = measuredMillis == 0 ? millis : Math.min(millis, measuredMillis);
+            refusedMillis += refusingMillis;
+            missingValueMillis += worst.reason().hasMeasuredValue() ? 0 : refusingMillis;
         }
         MetricCheckResult finding = simulated.host() != null
                 ? new MetricCheckResult(

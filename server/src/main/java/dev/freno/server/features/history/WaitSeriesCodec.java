@@ -14,12 +14,14 @@ import java.util.stream.Collectors;
  *
  * <pre>
  * MEASURED                        1 for each step in which waits were measured; the app is empty
+ * REFUSING                        milliseconds in which the store refused writes; the app is empty
  * WAIT kind unit subject detail   milliseconds
  * WORST kind unit subject detail  the bits of a float
  * </pre>
  */
 final class WaitSeriesCodec {
     private static final String MEASURED = "MEASURED";
+    private static final String REFUSING = "REFUSING";
     private static final String WAIT = "WAIT";
     private static final String WORST = "WORST";
     private static final String SEPARATOR = "\n";
@@ -36,6 +38,9 @@ final class WaitSeriesCodec {
         List<LabelledSeries> all = new ArrayList<>();
         if (waits.hasMeasuredSteps()) {
             all.add(new LabelledSeries("", MEASURED, step -> waits.isMeasured(step) ? 1 : 0));
+        }
+        if (waits.hasRefusingTimes()) {
+            all.add(new LabelledSeries("", REFUSING, waits::refusingMillis));
         }
         waits.seriesByApp()
                 .forEach((app, causes) -> causes.forEach((cause, series) -> {
@@ -70,6 +75,8 @@ final class WaitSeriesCodec {
             float value = Float.intBitsToFloat(numbers[step]);
             if (label.equals(MEASURED)) {
                 waits.markAsMeasured(step);
+            } else if (label.equals(REFUSING)) {
+                waits.addRefusingMillis(step, numbers[step]);
             } else if (cause != null && parts[0].equals(WAIT)) {
                 waits.addWait(step, app, cause, numbers[step], 0);
             } else if (cause != null && parts[0].equals(WORST) && Float.isFinite(value)) {

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The measured waits of the apps on one store, by time step. Not thread-safe. */
 final class WaitTimeSeries {
@@ -15,6 +16,9 @@ final class WaitTimeSeries {
 
     /** The steps in which a leader has measured waits. Leaders before 1.6 have only counted checks. */
     private final BitSet measuredSteps = new BitSet();
+
+    /** For how long the store has refused writes in each step; null while that time is 0 in all steps. */
+    private int @Nullable [] refusingMillis;
 
     /** The waiting time for one cause in each step, and the worst value of the cause's metric. */
     static final class Series {
@@ -59,6 +63,24 @@ final class WaitTimeSeries {
         return !measuredSteps.isEmpty();
     }
 
+    boolean hasRefusingTimes() {
+        return refusingMillis != null;
+    }
+
+    /** Returns for how long the store has refused writes in a step. Leaders before 1.7 have always recorded 0. */
+    int refusingMillis(int step) {
+        return refusingMillis == null ? 0 : refusingMillis[step];
+    }
+
+    void addRefusingMillis(int step, long millis) {
+        if (millis > 0) {
+            if (refusingMillis == null) {
+                refusingMillis = new int[steps];
+            }
+            refusingMillis[step] = Math.clamp(refusingMillis[step] + millis, 0, Integer.MAX_VALUE);
+        }
+    }
+
     void addWait(int step, String app, WaitCause cause, long millis, double value) {
         Series series = apps.getOrDefault(app, Map.of()).get(cause);
         if (series == null && reserveSeries.getAsBoolean()) {
@@ -75,6 +97,9 @@ final class WaitTimeSeries {
     void mergeStep(int first, int count, WaitTimeSeries other, int from) {
         if (other.isMeasured(from)) {
             measuredSteps.set(first, first + count);
+        }
+        for (int i = 0; i < count; i++) {
+            addRefusingMillis(first + i, Math.ceilDiv(other.refusingMillis(from), count));
         }
         other.apps.forEach((app, causes) -> causes.forEach((cause, series) -> {
             long millis = series.millis[from];

@@ -10,6 +10,9 @@ import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.features.history.StoreTimeSeries.HostMetric;
+import dev.freno.server.http.ManualMoments;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -17,8 +20,10 @@ import org.junit.jupiter.api.Test;
 class StoreMetricSamplerTest {
     private static final HostMetric R1_LAG = new HostMetric(SimulatedHistoryNode.R1, "lag");
 
+    private final ManualMoments moments = new ManualMoments();
     private final StoreMetricSampler trace = new StoreMetricSampler(
-            new StoreSpec(SimulatedHistoryNode.MAIN1, List.of(new MetricSpec("lag", 1, 1)), HostIgnoreRules.NONE));
+            new StoreSpec(SimulatedHistoryNode.MAIN1, List.of(new MetricSpec("lag", 1, 1)), HostIgnoreRules.NONE),
+            moments);
 
     private static MetricCheckResult at(double value) {
         CheckReason reason = value > 1 ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
@@ -31,7 +36,7 @@ class StoreMetricSamplerTest {
 
     private @Nullable MetricCheckResult worstFinding(double present) {
         trace.onMetricResults(lag(present));
-        return trace.takeSample().worstMetricState(0);
+        return trace.takeSample(true).worstMetricState(0);
     }
 
     @Test
@@ -79,12 +84,12 @@ class StoreMetricSamplerTest {
         trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Value(5, 1));
         trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Value(2, 2));
 
-        assertThat(trace.takeSample().seriesByHost().get(R1_LAG)).containsExactly(5);
-        assertThat(trace.takeSample().seriesByHost().get(R1_LAG)).containsExactly(2);
+        assertThat(trace.takeSample(true).seriesByHost().get(R1_LAG)).containsExactly(5);
+        assertThat(trace.takeSample(true).seriesByHost().get(R1_LAG)).containsExactly(2);
 
         trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Failure(ProbeFailureKind.TIMEOUT, "", 3));
-        trace.takeSample();
-        assertThat(trace.takeSample().seriesByHost()).isEmpty();
+        trace.takeSample(true);
+        assertThat(trace.takeSample(true).seriesByHost()).isEmpty();
     }
 
     @Test
@@ -92,17 +97,37 @@ class StoreMetricSamplerTest {
         trace.onReading(SimulatedHistoryNode.R1, 0, new MetricReading.Value(2, 4));
         trace.hostsChanged(List.of(SimulatedHistoryNode.R3));
 
-        assertThat(trace.takeSample().seriesByHost()).containsOnlyKeys(R1_LAG);
-        assertThat(trace.takeSample().seriesByHost()).isEmpty();
+        assertThat(trace.takeSample(true).seriesByHost()).containsOnlyKeys(R1_LAG);
+        assertThat(trace.takeSample(true).seriesByHost()).isEmpty();
     }
 
     /** Regression: a low lag with a high load hid the highest lag of the same step, even a lag above the threshold. */
     @Test
     void sampleRecordsTheHighestLagRatherThanTheHighestLoad() {
         for (double highest : new double[] {0.8, 1.2}) {
-            trace.onMetricResults(List.of(new MetricCheckResult("lag", CheckReason.OK, 0.4, 1, SimulatedHistoryNode.R1, 0, null, 1.4)));
+            trace.onMetricResults(List.of(
+                    new MetricCheckResult("lag", CheckReason.OK, 0.4, 1, SimulatedHistoryNode.R1, 0, null, 1.4)));
 
             assertThat(worstFinding(highest)).isEqualTo(at(highest));
         }
+    }
+
+    /** Regression: a refusal counted as all of its ten-second step, so 20 s of refusals were reported as 50 s. */
+    @Test
+    void briefRefusalCountsWithItsOwnLength() throws IOException {
+        TimeAxis steps = new TimeAxis(0, 10_000, 1);
+        trace.onMetricResults(lag(9));
+        moments.advance(Duration.ofMillis(300));
+        trace.onMetricResults(lag(0));
+        moments.advance(Duration.ofMillis(700));
+        HistorySegment sample = HistorySegment.empty(steps);
+        sample.putStoreSeries("mysql/main1", trace.takeSample(true));
+
+        HistorySegment merged = HistorySegment.empty(steps);
+        merged.mergeTimeRangeFrom(HistorySegment.deserialize(sample.serialize(), steps), 0, steps.endMillis());
+        var sum = ThrottledTimeAccumulator.ofMeasuredWaits(0, steps.endMillis(), null);
+        sum.addHistory(steps, merged.seriesOfStore("mysql/main1"));
+
+        assertThat(sum.writesRefusedMillis()).isEqualTo(300);
     }
 }

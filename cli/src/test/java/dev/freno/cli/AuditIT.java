@@ -41,6 +41,12 @@ class AuditIT {
             Files.delete(file);
             assertThat(node.fetchStatus("/unthrottle-app/archiver")).isEqualTo(200);
             assertThat(node.fetchOkBody("/throttled-apps")).isEqualTo("{}\n");
+
+            assertThat(node.fetchStatus("/unthrottle-app/unthrottled")).isEqualTo(200);
+            Eventually.eventually(
+                    "the outcome of a command without an effect",
+                    () -> Files.readString(file).contains("\"app\":\"unthrottled\",\"outcome\":\"done\""));
+            assertThat(node.fetchOkBody("/events")).doesNotContain("unthrottled");
         }
     }
 }

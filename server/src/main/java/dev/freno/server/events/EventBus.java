@@ -41,8 +41,7 @@ public final class EventBus implements EventPublisher {
         /** Receives a command before it is carried out, and can veto it by throwing. See {@link EventPublisher#recordCommandBeforeExecution}. */
         void onCommand(RuleCommand command, RequestSender sender) throws IOException;
 
-        /** Returns true if the listener also needs events for commands that change nothing. */
-        boolean needsEventsForNoOpCommands();
+        void onCommandWithoutEffect(Event.RuleCommandHandled command);
     }
 
     private record EventAwaitingListener(Event event, EventEntry entry) {}
@@ -95,9 +94,11 @@ public final class EventBus implements EventPublisher {
     }
 
     @Override
-    public boolean needsEventsForNoOpCommands() {
+    public void recordCommandWithoutEffect(Event.RuleCommandHandled command) {
         Listener current = listener;
-        return current != null && current.needsEventsForNoOpCommands();
+        if (current != null) {
+            current.onCommandWithoutEffect(command);
+        }
     }
 
     /** Adds entries, for example from before a restart, to the events in memory, and keeps only the latest. */

@@ -17,8 +17,6 @@ public interface EventPublisher {
      */
     default void recordCommandBeforeExecution(RuleCommand command, RequestSender sender) throws IOException {}
 
-    /** Returns true if every command's outcome must be published, even if the command changes nothing. */
-    default boolean needsEventsForNoOpCommands() {
-        return false;
-    }
+    /** Passes a command that has changed nothing to the audit file, but not to the log, the events or webhooks. */
+    default void recordCommandWithoutEffect(Event.RuleCommandHandled command) {}
 }

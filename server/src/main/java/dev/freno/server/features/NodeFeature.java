@@ -42,12 +42,10 @@ public interface NodeFeature extends AutoCloseable {
     default void beforeCommand(RuleCommand command, RequestSender sender) throws IOException {}
 
     /**
-     * Returns true if the feature needs an event for every command that sets or removes a rule, even if the rule stays
-     * the same, as when Alertmanager repeats a notification.
+     * Called instead of {@link #onEvent} for a command that has changed nothing, as when an operator ends a pause that
+     * does not exist, or Alertmanager repeats a notification.
      */
-    default boolean needsEventForEveryCommand() {
-        return false;
-    }
+    default void onCommandWithoutEffect(Event.RuleCommandHandled command) {}
 
     /**
      * Called after the configuration was reloaded. The new values are in force, except for keys that need a restart.

@@ -60,8 +60,8 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     @Override
-    public boolean needsEventsForNoOpCommands() {
-        return all.stream().anyMatch(NodeFeature::needsEventForEveryCommand);
+    public void onCommandWithoutEffect(Event.RuleCommandHandled command) {
+        forEachFeature(feature -> feature.onCommandWithoutEffect(command));
     }
 
     public void onReload(NodeConfig latest) {

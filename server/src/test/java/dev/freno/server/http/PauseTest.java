@@ -134,4 +134,16 @@ class PauseTest {
         assertThat(status("/pause")).isEqualTo(405);
         assertThat(node.group.rules()).isEqualTo(Rules.NONE);
     }
+
+    /** Regression: the events had "the pause on ok is over", while the pause of all stores still held every app. */
+    @Test
+    void commandThatEndsNoRuleRecordsNoEvent() throws IOException {
+        post("/pause");
+
+        for (String rule : List.of("/pause?store=ok", "/throttle-app/all", "/exempt-app/a", "/skip-host/db1")) {
+            assertThat(node.request("DELETE", rule).status()).isEqualTo(200);
+        }
+
+        assertThat(node.publishedEventTexts()).singleElement().asString().startsWith("all apps are paused");
+    }
 }

@@ -74,8 +74,12 @@ final class JournalFeature implements NodeFeature {
     }
 
     @Override
-    public boolean needsEventForEveryCommand() {
-        return audit.mustLogBeforeExecutingCommand();
+    public void onCommandWithoutEffect(Event.RuleCommandHandled handled) {
+        // Alertmanager repeats its notifications every few minutes, which would fill the audit file.
+        boolean isAlert = handled.command() instanceof RuleCommand.AppCommand command && command.alert() != null;
+        if (!isAlert || audit.mustLogBeforeExecutingCommand()) {
+            audit.write(handled, node.moments().now());
+        }
     }
 
     @Override

@@ -152,6 +152,18 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
         };
     }
 
+    /** Returns whether a command ends a rule that is not in force, or only repeats an alert. */
+    static boolean changesNothing(RuleCommand command, Rules rules) {
+        Rules active = rules.withoutExpiredRules(command.origin().atMillis());
+        return switch (command) {
+            case RuleCommand.UnthrottleApp it when it.alert() == null -> !containsRuleFor(active.throttles(), it);
+            case RuleCommand.UnexemptApp it -> !containsRuleFor(active.exemptions(), it);
+            case RuleCommand.RecoverHost it -> !containsSkippedHost(active, it.host());
+            case RuleCommand.UnpauseApps it -> active.findPauseChangedBy(it) == null;
+            default -> rules.isRedundantAlertCommand(command);
+        };
+    }
+
     private static boolean containsRuleFor(List<? extends AppRule> rules, RuleCommand.AppCommand command) {
         String app = AppName.normalize(command.app());
         return rules.stream()

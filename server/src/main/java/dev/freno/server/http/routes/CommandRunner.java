@@ -187,7 +187,7 @@ public final class CommandRunner {
     /**
      * Builds the HTTP response to a command, and publishes the command and its outcome as an event.
      *
-     * @param before the rules before the command, used to suppress the event for an alert that changes nothing
+     * @param before the rules before the command, used to suppress the event for a command that changes nothing
      */
     private HttpAnswer reportResult(RequestContext context, RuleCommand given, CommandResult result, Rules before) {
         HttpServerRequest request = context.request();
@@ -204,11 +204,11 @@ public final class CommandRunner {
                     case CommandResult.OutcomeUnknown unknown ->
                         new CommandOutcome.CommandOutcomeUnknown(unknown.reason());
                 };
-        boolean shouldPublish = node.events().needsEventsForNoOpCommands()
-                || !before.isRedundantAlertCommand(given)
-                || !(outcome instanceof CommandOutcome.CommandApplied);
-        if ((isLeader || !ForwardingProtocol.isForwarded(request)) && shouldPublish) {
-            node.events().publish(new Event.RuleCommandHandled(command, context.sender(), outcome));
+        var event = new Event.RuleCommandHandled(command, context.sender(), outcome);
+        if (result instanceof CommandResult.Committed && CommandEffectDescriber.changesNothing(given, before)) {
+            node.events().recordCommandWithoutEffect(event);
+        } else if (isLeader || !ForwardingProtocol.isForwarded(request)) {
+            node.events().publish(event);
         }
         return switch (result) {
             case CommandResult.Committed committed -> successResponse(command, request.method(), before);

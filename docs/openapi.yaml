@@ -324,7 +324,7 @@ paths:
     post:
       tags: [Rules]
       operationId: pause
-      summary: Refuses the write checks of all apps, whatever rules they have. Replaces an earlier pause of the same store.
+      summary: Refuses the write checks of all apps, whatever rules they have. Replaces an earlier pause of the same store. An unknown store gets 400.
       requestBody: {content: {application/json: {schema: {$ref: '#/components/schemas/Pause'}}}}
       responses: *done
     delete:

@@ -195,10 +195,10 @@ class OpenApiTest {
 
     @Test
     void pauseMatchesTheSchema() throws IOException {
-        node.request("POST", "/pause?store=paused&except=a&reason=failover");
+        node.request("POST", "/pause?store=equal&except=a&reason=failover");
 
-        assertDescribed("/check/:app/:storeType/:storeName", "/check/app/mysql/paused");
-        assertDescribed("/explain/:app/:storeType/:storeName", "/explain/app/mysql/paused");
+        assertDescribed("/check/:app/:storeType/:storeName", "/check/app/mysql/equal");
+        assertDescribed("/explain/:app/:storeType/:storeName", "/explain/app/mysql/equal");
         assertDescribed("/rules", "/rules");
     }
 

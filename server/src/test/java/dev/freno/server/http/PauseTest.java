@@ -116,7 +116,16 @@ class PauseTest {
         assertThat(status("/check/urgent/mysql/ok")).isEqualTo(417);
         post("/throttle-app/all");
         assertThat(post("/pause?except=urgent")).contains("The rule for all still throttles urgent.");
-        assertThat(post("/pause?store=ovre")).contains("There is no store ovre.");
+    }
+
+    /** Regression: the answer was 200 with "All apps are paused on ovre", although every job kept writing. */
+    @Test
+    void pauseOfAMistypedStoreIsRejected() throws IOException {
+        var response = node.request("POST", "/pause?store=ovre");
+
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.body()).contains("nothing is paused. There is no store ovre.");
+        assertThat(node.group.rules()).isEqualTo(Rules.NONE);
     }
 
     @Test

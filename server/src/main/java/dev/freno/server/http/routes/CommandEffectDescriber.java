@@ -14,6 +14,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.server.config.ConfigKeys;
 import dev.freno.server.events.EventText;
 import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.StoreReport;
@@ -141,7 +142,6 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
                                         .map(SkippedHost::host)
                                         .toList(),
                                 ", which is skipped");
-            case RuleCommand.PauseApps it when !isKnownStore(it.store()) -> unknownStoreWarning(it.store());
             case RuleCommand.PauseApps(Pause pause) ->
                 pause.exceptApps().stream()
                         .map(this::unknownAppWarning)
@@ -150,6 +150,14 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
                         .orElse(null);
             case RuleCommand.UnpauseApps _, RuleCommand.DropExpired _ -> null;
         };
+    }
+
+    /** Rejects the pause of a mistyped store, because its operator would begin a failover while jobs still write. */
+    void rejectPauseOfUnknownStore() throws RequestRejectedException {
+        if (command instanceof RuleCommand.PauseApps pause && !isKnownStore(pause.store())) {
+            throw RequestRejectedException.badRequest(
+                    "nothing is paused. " + unknownStoreWarning(pause.store()) + " 'freno status' lists the stores");
+        }
     }
 
     /** Returns whether a command ends a rule that is not in force, or only repeats an alert. */

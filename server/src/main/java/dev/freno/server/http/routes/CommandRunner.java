@@ -83,8 +83,10 @@ public final class CommandRunner {
         return reportResult(context, command, result, before);
     }
 
-    private CommandResult validateAndSubmit(RuleCommand command, RequestContext context) {
+    private CommandResult validateAndSubmit(RuleCommand command, RequestContext context)
+            throws RequestRejectedException {
         Rules rules = node.group().rules();
+        new CommandEffectDescriber(node, command, rules, rules).rejectPauseOfUnknownStore();
         if (rules.size() >= RuleRateLimit.MIN_RULES_TO_LIMIT) {
             // Enforce the limit on the number of rules before the command enters the raft log. Nodes of an older
             // version reserve no room for throttles with ratio 1, and would apply a command that this node refuses.

@@ -103,6 +103,18 @@ groups:
           action: freno throttled shows who set it, and why. End it, or set it again with --for 0 if it is still needed.
           docs: /docs/on-call.html#frenothrottleforgotten
 
+      - alert: FrenoPauseForgotten
+        expr: |
+          max by (job, store_name) (
+            freno_pause_end_timestamp_seconds == Inf and time() - freno_pause_set_timestamp_seconds > 2 * 3600
+          )
+        labels:
+          severity: warning
+        annotations:
+          summary: "For more than two hours a pause without an end has held the apps{{ with $labels.store_name }} on {{ . }}{{ end }}."
+          action: freno throttled shows who set it, and why. End it with freno unpause, or set it again with an end.
+          docs: /docs/on-call.html#frenopauseforgotten
+
       - alert: FrenoForced
         expr: freno_group_forced == 1
         for: 1h

@@ -173,6 +173,24 @@ tests:
               action: freno throttled shows who set it, and why. End it, or set it again with --for 0 if it is still needed.
               docs: /docs/on-call.html#frenothrottleforgotten
 
+  - name: a pause is forgotten, beside a long pause that has an end
+    interval: 1m
+    input_series:
+      - {series: 'freno_pause_set_timestamp_seconds{job="freno",instance="a",store_name=""}', values: '0x130'}
+      - {series: 'freno_pause_end_timestamp_seconds{job="freno",instance="a",store_name=""}', values: 'Inf+0x130'}
+      - {series: 'freno_pause_set_timestamp_seconds{job="freno",instance="a",store_name="main1"}', values: '0x130'}
+      - {series: 'freno_pause_end_timestamp_seconds{job="freno",instance="a",store_name="main1"}', values: '5e9x130'}
+    alert_rule_test:
+      - {eval_time: 120m, alertname: FrenoPauseForgotten}
+      - eval_time: 121m
+        alertname: FrenoPauseForgotten
+        exp_alerts:
+          - exp_labels: {job: freno, severity: warning}
+            exp_annotations:
+              summary: For more than two hours a pause without an end has held the apps.
+              action: freno throttled shows who set it, and why. End it with freno unpause, or set it again with an end.
+              docs: /docs/on-call.html#frenopauseforgotten
+
   - name: a node is forced to lead
     interval: 1m
     input_series:

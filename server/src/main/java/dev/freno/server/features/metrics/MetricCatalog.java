@@ -67,6 +67,10 @@ final class MetricCatalog {
             freno_throttle_end_timestamp_seconds | app, store_name | | When the throttle expires, in Unix time; +Inf \
             if it never expires.
             freno_pauses | | | Pauses in force.
+            freno_pause_set_timestamp_seconds | store_name | | When the pause was last set, in Unix time. The label \
+            store_name is empty for the pause of all stores.
+            freno_pause_end_timestamp_seconds | store_name | | When the pause expires, in Unix time; +Inf if it never \
+            expires.
             freno_exemptions | | exemptions | Exemptions in force: apps that may write although a store is behind.
             freno_exemption_end_timestamp_seconds | app, store_name | | When the exemption ends, in Unix time.
             freno_skipped_hosts | | skipped-hosts | Hosts skipped by operators.

@@ -4,6 +4,7 @@ import static dev.freno.server.config.AccessLevel.OBSERVE;
 
 import dev.freno.core.rules.AppRule;
 import dev.freno.core.rules.Exemption;
+import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.Throttle;
@@ -176,6 +177,11 @@ final class MetricsExporter implements NodeFeature {
                     storeLabel(rule));
             metrics.addSample(
                     "freno_throttle_end_timestamp_seconds", expirySeconds(rule), rule.app(), storeLabel(rule));
+        }
+        for (Pause rule : rules.pauses()) {
+            metrics.addSample(
+                    "freno_pause_set_timestamp_seconds", rule.origin().atMillis() / MILLIS_PER_SECOND, rule.key());
+            metrics.addSample("freno_pause_end_timestamp_seconds", expirySeconds(rule), rule.key());
         }
         for (Exemption rule : exemptions.subList(0, Math.min(MAX_RULES, exemptions.size()))) {
             metrics.addSample(

@@ -45,6 +45,7 @@ class MonitoringTest {
             node.get("/check/app/mysql/ok");
             node.get("/throttle-app/a");
             node.get("/check/a/mysql/ok");
+            node.request("POST", "/pause");
             node.moments.advance(WaitMeter.INTERVAL);
             node.counters.waitMeter().takeSample(node.moments.now());
             Map<String, Set<String>> found = new HashMap<>();

@@ -1517,7 +1517,7 @@ components:
     HeldMillis:
       type: integer
       description: >-
-        For how long the app was held, without its waits for turns. The time is measured, except in `/what-if` and in the
+        For how long the app was held, without the time in which the databases set its pace. The time is measured, except in `/what-if` and in the
         history of releases before 1.6. There it counts from a refused check until its next allowed check, or for up to 80 seconds if it
         does not ask again. The time is computed from steps of ten seconds, or from longer steps if the time range
         exceeds two days.

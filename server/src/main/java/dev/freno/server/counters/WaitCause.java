@@ -33,9 +33,13 @@ public record WaitCause(Kind kind, String subject, String detail, String unit) {
         TURN_PRIMARY,
         TURN_PRIORITY;
 
-        /** Returns whether a plain check is refused, too. Waiting for a turn is normal, and is no refusal. */
-        public boolean isRefusal() {
-            return this != TURN_REPLICA && this != TURN_PRIMARY && this != TURN_PRIORITY;
+        /** Returns whether the app keeps working at the pace of the databases. Any other cause can stop the app. */
+        public boolean isPacing() {
+            return isPacingByReplica() || this == TURN_PRIMARY;
+        }
+
+        public boolean isPacingByReplica() {
+            return this == TURN_REPLICA;
         }
 
         public boolean isRule() {

@@ -50,7 +50,7 @@ final class AppWaitTotals {
             // Without a leader, each node that the app's workers ask measures the same time.
             long millis = cause.kind() == WaitCause.Kind.NO_LEADER ? Math.min(measured, step.millis) : measured;
             addWait(step, cause, millis, wait.getValue().worst[step.index]);
-            heldMillis += cause.kind().isRefusal() ? millis : 0;
+            heldMillis += cause.kind().isPacing() ? 0 : millis;
         }
         longestMillis = Math.max(longestMillis, stretchMillis + heldMillis);
         stretchMillis = wasAllowed ? 0 : stretchMillis + heldMillis;
@@ -92,11 +92,15 @@ final class AppWaitTotals {
         return waits;
     }
 
-    /** Summarizes the refusals, which do not include the waits for turns. */
+    boolean wasPaced() {
+        return totals.keySet().stream().anyMatch(cause -> cause.kind().isPacing());
+    }
+
+    /** Summarizes the time for which the app was held, which does not include normal pacing. */
     AppThrottlingStats summarizeRefusals(String app) {
         Map<WaitCause, Long> millisByCause = new HashMap<>();
         totals.forEach((cause, total) -> {
-            if (cause.kind().isRefusal()) {
+            if (!cause.kind().isPacing()) {
                 millisByCause.put(cause, total.millis);
             }
         });

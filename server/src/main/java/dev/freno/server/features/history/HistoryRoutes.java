@@ -325,9 +325,10 @@ public final class HistoryRoutes {
                 writeSeries(json, hostMetricSeries(host, values)).closeObject();
             });
             json.closeArray().openArray("Apps");
-            store.checkCountsByApp().forEach((app, checks) -> {
+            store.appNames().forEach(app -> {
                 json.openObject().put("Name", app);
-                checkCountSeries(checks).forEach(series -> writeSeries(json, series));
+                checkCountSeries(store.checkCountsByApp().getOrDefault(app, Map.of()))
+                        .forEach(series -> writeSeries(json, series));
                 json.closeObject();
             });
             return appendHistoryGapsAndFinishJson(json.closeArray());

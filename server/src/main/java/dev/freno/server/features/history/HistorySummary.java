@@ -77,7 +77,9 @@ public final class HistorySummary {
                                         .map(app -> app.app() + " for " + formatDuration(app.millis()))
                                         .toList())
                                 + ".";
-        return new HistorySummary(steps, tally, toMillis, zone, units).describeStore(name, store) + apps;
+        List<String> pacedApps = tally.listPacedApps();
+        String paced = pacedApps.isEmpty() ? "" : " Paced: " + joinNames(pacedApps) + ".";
+        return new HistorySummary(steps, tally, toMillis, zone, units).describeStore(name, store) + apps + paced;
     }
 
     private String describeStore(String name, StoreTimeSeries store) {

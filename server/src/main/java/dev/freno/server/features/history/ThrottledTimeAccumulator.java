@@ -87,7 +87,7 @@ public final class ThrottledTimeAccumulator {
         MetricCheckResult worst = store.worstMetricState(step);
         if (worst != null) {
             firstRecordMillis = Math.min(firstRecordMillis, atMillis);
-            }
+        }
         if (worst != null && StoreTimeSeries.isThrottlingState(worst)) {
             long measuredMillis = store.waits().refusingMillis(step);
             long refusingMillis = measuredMillis == 0 ? millis : Math.min(millis, measuredMillis);
@@ -181,6 +181,14 @@ public final class ThrottledTimeAccumulator {
                         .thenComparingLong(AppThrottlingStats::refused)
                         .reversed()
                         .thenComparing(AppThrottlingStats::app))
+                .toList();
+    }
+
+    List<String> listPacedApps() {
+        return apps.entrySet().stream()
+                .filter(app -> app.getValue().wasPaced())
+                .map(Map.Entry::getKey)
+                .sorted()
                 .toList();
     }
 

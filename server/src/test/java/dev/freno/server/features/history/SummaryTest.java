@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.server.counters.WaitCause;
 import java.time.ZoneId;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ class SummaryTest {
     }
 
     private String text() {
-        ThrottledTimeAccumulator tally = new ThrottledTimeAccumulator(START, STEPS.endMillis(), null);
+        ThrottledTimeAccumulator tally = ThrottledTimeAccumulator.ofMeasuredWaits(START, STEPS.endMillis(), null);
         tally.addHistory(STEPS, store);
         return HistorySummary.summarize(
                 "main1",
@@ -148,5 +149,15 @@ class SummaryTest {
     void briefRefusalDoesNotLastZeroSeconds() {
         assertThat(HistorySummary.formatDuration(300)).isEqualTo("less than 1 s");
         assertThat(HistorySummary.formatDuration(1_000)).isEqualTo("1 s");
+    }
+
+    /** Regression: the summary read "No app was held", although an app of low priority had got no turn at all. */
+    @Test
+    void appThatGivesWayIsHeldAndAnAppWithTurnsIsPaced() {
+        recordHealthyValues(0, 1);
+        store.waits().addWait(0, "report", WaitCause.of(WaitCause.Kind.TURN_PRIORITY), 10_000, 0);
+        store.waits().addWait(0, "archiver", WaitCause.of(WaitCause.Kind.TURN_REPLICA), 9_000, 0);
+
+        assertThat(text()).endsWith(" Held: report for 10 s. Paced: archiver.");
     }
 }

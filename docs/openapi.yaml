@@ -1562,6 +1562,7 @@ components:
             less and would have caused less lag. `NONE`: they are no bound, because apps that are allowed to continue
             would have caused lag that was never recorded. `EXACT`: the tried threshold was really in force
         BoundText: {type: string}
+        PacedMillis: {type: integer, description: 'The time that is left as recorded, because freno set the lag by pacing a job'}
         Apps:
           type: array
           items:

@@ -85,13 +85,12 @@ public final class WhatIfCommand extends NodeCommand.AnswerPrintingCommand {
         }
         StoreArgument target = new StoreArgument(store);
         if (shouldSuggest) {
-            // A simulation of one step shows the store's type, and the metric that the node chooses.
-            NodeResponse sample = simulate(node, target, "1", Duration.ofMillis(STEP_MILLIS));
+            // Any simulation shows the store's type, the metric that the node chooses, and the time of pacing.
+            NodeResponse sample = simulate(node, target, "1", since);
             if (!responseContainsData(sample)) {
                 return sample;
             }
-            String name = ThresholdSimulationResponse.fromJson(sample.fields()).metric();
-            threshold = suggestThreshold(node, target, name);
+            threshold = suggestThreshold(node, target, ThresholdSimulationResponse.fromJson(sample.fields()));
         }
         return simulate(node, target, threshold, since);
     }
@@ -111,7 +110,9 @@ public final class WhatIfCommand extends NodeCommand.AnswerPrintingCommand {
      * Returns the 99th percentile of the metric's recorded values above 0, rounded up to two significant digits. Each
      * value is the highest of ten seconds.
      */
-    private String suggestThreshold(NodeClient node, StoreArgument target, String name) throws IOException {
+    private String suggestThreshold(NodeClient node, StoreArgument target, ThresholdSimulationResponse sample)
+            throws IOException {
+        String name = sample.metric();
         List<Double> values = new ArrayList<>();
         long to = Math.ceilDiv(Instant.now().toEpochMilli(), STEP_MILLIS) * STEP_MILLIS;
         for (long remainingSteps = Math.ceilDiv(since.toMillis(), STEP_MILLIS);
@@ -138,6 +139,14 @@ public final class WhatIfCommand extends NodeCommand.AnswerPrintingCommand {
                     spec.commandLine(),
                     "nothing above 0 is recorded of " + (name.equals("default") ? store : name + " on " + store)
                             + " in this period, so freno cannot suggest a threshold");
+        }
+        // The paced steps would decide the percentile. Without them, only the lag of an idle store would remain.
+        if (sample.pacedMillis() > (1 - PERCENTILE) * values.size() * STEP_MILLIS) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "freno cannot suggest a threshold from a lag that it has set itself: it paced jobs on " + store
+                            + " for " + DisplayFormat.formatDuration(sample.pacedMillis())
+                            + " of this period. Choose the lag that the readers of the replicas tolerate");
         }
         values.sort(null);
         double percentile = values.get((int) Math.ceil(PERCENTILE * values.size()) - 1);

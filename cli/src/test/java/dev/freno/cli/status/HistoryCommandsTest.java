@@ -82,4 +82,18 @@ class HistoryCommandsTest {
             assertThat(Long.parseLong(pieces.getFirst().group(2)) - end).isEqualTo(24 * 3_600_000);
         }
     }
+
+    /** Regression: turns keep the lag at about half the threshold, so each suggestion was lower than the last. */
+    @Test
+    void whatIfSuggestsNoThresholdFromAPacedLag() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith("/history/stores/mysql/main1", "{\"Metrics\": [{\"Name\": \"lag\", \"Values\": [0.65]}]}")
+                .respondWith("/what-if/mysql/main1", "{\"Metric\": \"lag\", \"PacedMillis\": 10000}")) {
+            ExitCodeAndOutput outcome =
+                    CommandNode.runWithoutServer("what-if", "--store", "main1", "--suggest", "--server", node.url());
+
+            assertThat(outcome.out()).isEmpty();
+            assertThat(outcome.err()).contains("cannot suggest a threshold");
+        }
+    }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param text a summary in a few sentences
  * @param bound how reliable the simulated times are: {@code UPPER}, {@code NONE} or {@code EXACT}
  * @param boundText a sentence that explains {@code bound} to the user
+ * @param pacedMillis the time that is not simulated, because freno itself set the lag by pacing a job
  * @param apps the apps that waited or would have waited, the longest simulated wait first
  */
 public record ThresholdSimulationResponse(
@@ -30,6 +31,7 @@ public record ThresholdSimulationResponse(
         String text,
         String bound,
         String boundText,
+        long pacedMillis,
         List<SimulatedApp> apps,
         List<MissingTimeRange> missing)
         implements JsonWritable {
@@ -63,6 +65,7 @@ public record ThresholdSimulationResponse(
                 json.getString("Text"),
                 json.getString("Bound"),
                 json.getString("BoundText"),
+                json.getLong("PacedMillis", 0),
                 json.mapObjectArray("Apps", SimulatedApp::fromJson),
                 MissingTimeRange.listFromJson(json));
     }
@@ -80,6 +83,7 @@ public record ThresholdSimulationResponse(
                 .put("Text", text)
                 .put("Bound", bound)
                 .put("BoundText", boundText)
+                .put("PacedMillis", pacedMillis)
                 .putRecords("Apps", apps);
         MissingTimeRange.writeJsonArray(json, missing);
     }

@@ -116,7 +116,7 @@ class ResponsesTest {
         assertRoundTrip(ThresholdSimulationResponse::fromJson, """
             {"Store":"mysql/main1","From":"2026-01-02T03:00:00Z","To":"2026-01-02T04:00:00Z",
             "KnownFrom":"2026-01-02T03:30:00Z","Metric":"lag","Unit":"s","Threshold":0.5,"InForce":1,"Text":"More.",
-            "Bound":"UPPER","BoundText":"At most.","Apps":[{"App":"a","Text":"longer",
+            "Bound":"UPPER","BoundText":"At most.","PacedMillis":5,"Apps":[{"App":"a","Text":"longer",
             "Was":{"HeldMillis":2,"LongestMillis":1,"Hosts":[],"Cause":""},
             "WouldBe":{"HeldMillis":4,"LongestMillis":3,"Hosts":[],"Cause":""}}],%s}""".formatted(MISSING));
         assertRoundTrip(

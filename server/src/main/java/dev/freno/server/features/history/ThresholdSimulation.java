@@ -24,6 +24,7 @@ public final class ThresholdSimulation {
     private final StoreSpec.@Nullable RecoveryPeriod recovery;
     private boolean isRecovering;
     private long healthyMillis;
+    private long pacedMillis;
     private double lowestThreshold = Double.POSITIVE_INFINITY;
     private final String firstMetric;
     private double highestThreshold = Double.NEGATIVE_INFINITY;
@@ -98,6 +99,11 @@ public final class ThresholdSimulation {
         return (float) recorded == (float) threshold;
     }
 
+    /** Returns the time that was left as recorded, because freno itself set the lag by pacing a job. */
+    long pacedMillis() {
+        return pacedMillis;
+    }
+
     /** Applies the simulated threshold to the next time step. */
     SimulatedStep simulateTimeStep(StoreTimeSeries store, int step, long stepMillis) {
         @Nullable MetricCheckResult[] findings = store.seriesByMetric().get(metric.name());
@@ -109,6 +115,11 @@ public final class ThresholdSimulation {
         lowestThreshold = Math.min(lowestThreshold, latestThreshold);
         highestThreshold = Math.max(highestThreshold, latestThreshold);
         if (!finding.reason().hasMeasuredValue()) {
+            return SimulatedStep.AS_IT_WAS;
+        }
+        // With half the threshold, freno would have kept half the lag, so the recorded lag predicts no refusal.
+        if ("s".equals(metric.unit()) && !metric.watchOnly() && store.waits().isPacedByReplica(step)) {
+            pacedMillis += stepMillis;
             return SimulatedStep.AS_IT_WAS;
         }
         boolean isHigh = equalsSimulatedThreshold(latestThreshold)

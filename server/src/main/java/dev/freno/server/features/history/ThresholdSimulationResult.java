@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param reliability how reliable the simulated times are
  * @param hasMetricHistory whether the history has any data for the metric
  * @param lastRecordedThreshold the last recorded threshold; null if the metric has no history or is watch-only
+ * @param pacedMillis the time for which there is no prediction, because freno itself set the lag
  */
 public record ThresholdSimulationResult(
         List<AppThrottlingComparison> apps,
         EstimateReliability reliability,
         boolean hasMetricHistory,
-        @Nullable Double lastRecordedThreshold) {
+        @Nullable Double lastRecordedThreshold,
+        long pacedMillis) {
 
     /** How reliable the throttled times are that were computed by replaying the history with another threshold. */
     public enum EstimateReliability {
@@ -102,7 +104,11 @@ public record ThresholdSimulationResult(
                 ? EstimateReliability.EXACT
                 : simulation.isAtLeastAsStrictAsRecorded() ? EstimateReliability.UPPER : EstimateReliability.NONE;
         return new ThresholdSimulationResult(
-                apps, reliability, simulation.hasMetricHistory(), simulation.lastRecordedThreshold());
+                apps,
+                reliability,
+                simulation.hasMetricHistory(),
+                simulation.lastRecordedThreshold(),
+                simulation.pacedMillis());
     }
 
     /**
@@ -115,7 +121,9 @@ public record ThresholdSimulationResult(
             return "Nothing is known of " + store + " in this time.";
         }
         if (apps.isEmpty()) {
-            return "No app would have been held on " + store + ", and none was.";
+            return omitsPacedTime()
+                    ? describePacedTime() + " At other times, no app would have been held on " + store + "."
+                    : "No app would have been held on " + store + ", and none was.";
         }
         Stream<String> named = apps.stream().limit(maxApps).map(app -> app.describe() + ".");
         Stream<String> more = apps.size() > maxApps
@@ -123,8 +131,22 @@ public record ThresholdSimulationResult(
                 : Stream.of();
         return String.join(
                 " ",
-                Stream.of(named, more, Stream.of(reliability.describe()))
+                Stream.of(named, more, Stream.of(describeReliability()))
                         .flatMap(text -> text)
                         .toList());
+    }
+
+    String describeReliability() {
+        return reliability.describe() + (omitsPacedTime() ? " " + describePacedTime() : "");
+    }
+
+    private boolean omitsPacedTime() {
+        return pacedMillis > 0 && reliability != EstimateReliability.EXACT;
+    }
+
+    private String describePacedTime() {
+        return "freno cannot predict the " + HistorySummary.formatDuration(pacedMillis)
+                + " in which it paced jobs by turns or by the backlog. The lag then follows the threshold,"
+                + " so a lower threshold usually slows such jobs instead of holding them.";
     }
 }

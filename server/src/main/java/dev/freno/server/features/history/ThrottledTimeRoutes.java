@@ -127,7 +127,8 @@ public final class ThrottledTimeRoutes {
                             : StoreTimeSeries.roundForDisplay(result.lastRecordedThreshold()),
                     result.describe(call.pathParameter("storeName"), MAX_NAMED),
                     result.reliability().name(),
-                    result.reliability().describe(),
+                    result.describeReliability(),
+                    result.pacedMillis(),
                     apps,
                     HistoryRoutes.toMissingTimeRanges(gaps)));
         });

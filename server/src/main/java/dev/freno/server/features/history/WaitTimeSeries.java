@@ -63,6 +63,12 @@ final class WaitTimeSeries {
         return !measuredSteps.isEmpty();
     }
 
+    boolean isPacedByReplica(int step) {
+        return apps.values().stream()
+                .flatMap(causes -> causes.entrySet().stream())
+                .anyMatch(wait -> wait.getKey().kind().isPacingByReplica() && wait.getValue().millis[step] > 0);
+    }
+
     boolean hasRefusingTimes() {
         return refusingMillis != null;
     }

@@ -12,6 +12,7 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.store.StoreSpec.RecoveryPeriod;
+import dev.freno.server.counters.WaitCause;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -254,5 +255,20 @@ class WhatIfSimulationTest {
                                 new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE))
                         .describe("main1", 3))
                 .isEqualTo("Nothing is known of main1 in this time.");
+    }
+
+    /** Regression: a standstill was predicted for a job with turns, which kept 89 % of its speed at that threshold. */
+    @Test
+    void simulationLeavesOutTheTimeInWhichFrenoSetTheLag() {
+        recordChecks(0, 5, value(CheckReason.OK, 0.6));
+        recordChecks(5, 6, value(CheckReason.OK, 0));
+        for (int i = 0; i < 3; i++) {
+            store.waits().addWait(i, "archiver", WaitCause.of(WaitCause.Kind.TURN_REPLICA), 9_000, 0);
+        }
+        var trial = new ThresholdSimulation(new MetricSpec("default", 1, 1, MetricUnitKind.AGE, false), 0.3, STORE);
+
+        assertThat(ThresholdSimulationResult.of(List.of(), held(steps, store, trial), trial)
+                        .describe("main1", 3))
+                .contains("archiver would have been held for 20 s", "cannot predict the 30 s in which it paced jobs");
     }
 }

@@ -1051,8 +1051,8 @@ components:
         Running: {type: integer, description: The workers that have a turn}
         Waiting: {type: integer, description: The workers that wait for a turn}
         Limit:
-          enum: [NONE, REPLICA, PRIMARY, PRIORITY, RULE]
-          description: What has kept a worker from a turn within the last second. `PRIORITY` stands for apps of higher priority, and `RULE` for a throttle or pause
+          enum: [NONE, REPLICA, PRIMARY, PRIORITY, RULE, STORE]
+          description: What has kept a worker from a turn within the last second. `PRIORITY` stands for apps of higher priority, `RULE` for a throttle or pause, and `STORE` for a store that refuses writes
     WaitCause:
       enum: [THROTTLE, PAUSE, LAG, METRIC, NO_VALUE, READ_ONLY, RECOVERING, SHARE_DOMAIN, NO_SUCH_STORE, NO_LEADER, PRIORITY, TURN_REPLICA, TURN_PRIMARY, TURN_PRIORITY]
     AppWait:

@@ -40,6 +40,7 @@ final class TurnsPrinter {
             case "PRIMARY" -> "the primary";
             case "PRIORITY" -> "apps of higher priority";
             case "RULE" -> "a rule";
+            case "STORE" -> "the store's refusal";
             default -> limit;
         };
     }

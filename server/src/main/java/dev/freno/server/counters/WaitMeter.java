@@ -4,10 +4,12 @@ import dev.freno.core.check.CheckRequest;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
+import dev.freno.core.turn.TurnLimit;
 import dev.freno.server.counters.AppWaitTracker.Observation;
 import dev.freno.server.counters.CheckCounters.AppAndStore;
 import dev.freno.server.counters.WaitCauseFinder.Obstacle;
 import dev.freno.server.responses.AppAtWork;
+import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.turn.TurnStatus;
 import java.time.Duration;
@@ -43,7 +45,7 @@ public final class WaitMeter {
     private final WaitCauseFinder causes;
 
     /** Limited by the number of connections. */
-    private final Map<CheckRequest, Integer> openChecks = new ConcurrentHashMap<>();
+    private final Map<OpenCheck, Integer> openChecks = new ConcurrentHashMap<>();
 
     private final Map<AppAndStore, AppWaitTracker> trackers = new HashMap<>();
     private final SequencedMap<Series, Long> totalMillis = new LinkedHashMap<>();
@@ -58,6 +60,8 @@ public final class WaitMeter {
      */
     public record Wait(String app, StoreKey store, WaitCause cause, long millis, double value) {}
 
+    private record OpenCheck(CheckRequest request, boolean asksForTurn) {}
+
     private record Series(String app, StoreKey store, WaitCause.Kind cause) {}
 
     WaitMeter(CheckCounters checks, WaitCauseFinder causes, Moment now) {
@@ -67,12 +71,12 @@ public final class WaitMeter {
     }
 
     /** Records the arrival of a check that may wait. The caller must call {@link #closeCheck} after the answer. */
-    public void openCheck(CheckRequest check) {
-        openChecks.merge(check, 1, Integer::sum);
+    public void openCheck(CheckRequest check, boolean asksForTurn) {
+ openChecks.merge(new OpenCheck(check, asksForTurn), 1, Integer::sum);
     }
 
-    public void closeCheck(CheckRequest check) {
-        openChecks.computeIfPresent(check, (_, count) -> count == 1 ? null : count - 1);
+    public void closeCheck(CheckRequest check, boolean asksForTurn) {
+ openChecks.computeIfPresent(new OpenCheck(check, asksForTurn), (_, count) -> count == 1 ? null : count - 1);
     }
 
     /** Passes the waits of each sample to the listener, even if there are none. The listener must not block. */
@@ -107,7 +111,8 @@ public final class WaitMeter {
         Function<AppAndStore, Observation> observationOf =
                 pair -> observations.computeIfAbsent(pair, _ -> new Observation());
         checks.takeLatestVerdicts((pair, verdict) -> observationOf.apply(pair).latestVerdict = verdict);
-        openChecks.forEach((check, count) -> {
+        openChecks.forEach((open, count) -> {
+ CheckRequest check = open.request();
             LiveStore store = causes.checker().findStore(check);
             Obstacle obstacle = store == null ? null : causes.findForCheck(check, store.key(), now);
             if (store != null && obstacle != null) {
@@ -147,6 +152,30 @@ public final class WaitMeter {
             apps.put(store, ofStore.stream().map(app -> app.describeWork(turns)).toList());
         });
         return apps;
+    }
+
+    /**
+     * Returns the workers whose requests for a turn are open, but would be refused now, as during a pause. The store's
+     * queue of turns has only those of them that arrived before the refusal began.
+     */
+    public List<AppWorkers> listHeldWorkers(LiveStore store, Moment now) {
+        List<AppWorkers> held = new ArrayList<>();
+        openChecks.forEach((open, count) -> {
+            boolean isOfStore = open.asksForTurn() && store.equals(causes.checker().findStore(open.request()));
+            Obstacle obstacle = isOfStore ? causes.findForCheck(open.request(), store.key(), now) : null;
+            if (obstacle != null) {
+                held.add(new AppWorkers(open.request().app(), 0, count, nameLimit(obstacle.cause().kind())));
+            }
+        });
+        return held;
+    }
+
+    private static String nameLimit(WaitCause.Kind cause) {
+        return switch (cause) {
+            case THROTTLE, PAUSE -> AppWorkers.RULE;
+            case PRIORITY -> TurnLimit.PRIORITY.name();
+            default -> AppWorkers.STORE;
+        };
     }
 
     synchronized void writeMetrics(MetricWriter metrics) {

@@ -10,12 +10,18 @@ import java.util.List;
  *
  * @param running the workers that have a turn
  * @param waiting the workers that wait for a turn
- * @param limit what sets the app's pace: the name of a {@code TurnLimit}, {@code RULE}, or a name that a newer node
- *     has added
+ * @param limit what sets the app's pace: the name of a {@code TurnLimit}, {@link #RULE}, {@link #STORE}, or a name that a
+ *     newer node has added
  */
 public record AppWorkers(String app, long running, long waiting, String limit) implements JsonWritable {
     /** The most apps that a response lists for one store. A follower forwards only responses of up to 64 KiB. */
     public static final int MAX_LISTED = 25;
+
+    /** The limit of an app to which a throttle or a pause applies. */
+    public static final String RULE = "RULE";
+
+    /** The limit of an app whose store refuses writes. */
+    public static final String STORE = "STORE";
 
     private static final String FIELD = "Turns";
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.TurnSettings;
+import dev.freno.lab.Eventually;
 import dev.freno.server.OpenApiDocument;
 import dev.freno.server.http.RawHttpClient.Response;
 import dev.freno.server.net.JsonFields;
@@ -158,6 +159,22 @@ class TurnReportsTest {
 
     private JsonFields readStoreStatus() throws IOException {
         return JsonFields.parse(node.get("/now").body().getBytes(StandardCharsets.UTF_8)).getObjects("Stores").stream()
-                .filter(store -> store.getString("Short").equals("main1")).findFirst().orElseThrow();
+                .filter(store -> store.getString("Short").equals("main1"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Regression: during a pause, explain showed no waiting worker. */
+    @Test
+    void workersThatAPauseHoldsAreShownAsWaiting() throws IOException {
+        StoreWithTurns store = new StoreWithTurns(node);
+        store.useUpTurns();
+        letTwoWorkersWait(store);
+        node.request("POST", "/pause");
+        var _ = node.requestAsync("GET", CHECK + "?worker=w3&wait=30s");
+        var _ = node.requestAsync("GET", "/check/plain/mysql/main1?wait=30s");
+        Eventually.eventually("two held checks", () -> node.waitingCheckCount() == 2);
+
+        assertThat(explain(node).turns()).containsExactly(new AppWorkers("purge", 0, 3, "RULE"));
     }
 }

@@ -331,7 +331,7 @@ final class WebPageSnapshotBuilder {
             StoreKey key = store.key();
             storeCountByName.merge(key.name(), 1, Integer::sum);
             if (node.stores().writeRefusalPeriod(store).sinceNanos() != WriteRefusalPeriod.NEVER) {
-                waitingChecks.put(key, node.checker().waitingCheckCounts().waitingApps(key));
+                waitingChecks.put(key, listWaitingApps(store));
             }
         }
         checks.recordLongPollingChecks(waitingChecks);
@@ -353,8 +353,7 @@ final class WebPageSnapshotBuilder {
                             report,
                             shortName,
                             waiting.getOrDefault(store, List.of()),
-                            appsBlockedByRules(
-                                    store,
+                            appsBlockedByRules(live,
                                     denied.getOrDefault(store, Set.of()),
                                     waiting.getOrDefault(store, List.of()),
                                     throttled),
@@ -390,19 +389,26 @@ final class WebPageSnapshotBuilder {
      * the store's lag or other metrics.
      */
     private List<String> appsBlockedByRules(
-            StoreKey store, Set<String> denied, List<String> waitForStore, Set<String> throttled) {
+            LiveStore store, Set<String> denied, List<String> waitForStore, Set<String> throttled) {
         // Include apps whose checks are still blocked by a "wait" parameter, because the check counters include a check
         // only once it is answered. If the store allows writes, such a check can only be waiting because of a rule.
         return Stream.concat(
                         denied.stream(),
-                        node.checker().waitingCheckCounts().waitingApps(store).stream()
+                        listWaitingApps(store).stream()
                                 .map(WaitingCheckCounts.WaitingApp::name))
                 .distinct()
                 .filter(app -> !waitForStore.contains(app))
                 .filter(app -> AppName.selfAndAncestors(app).stream().anyMatch(throttled::contains)
-                        || node.checker().isPaused(app, store, node.moments().now()))
+                        || node.checker().isPaused(app, store.key(), node.moments().now()))
                 .sorted()
                 .toList();
+    }
+
+    /** Includes the workers that were already waiting for a turn when a refusal began. An app can be listed twice. */
+    private List<WaitingCheckCounts.WaitingApp> listWaitingApps(LiveStore store) {
+        return Stream.concat(node.checker().waitingCheckCounts().waitingApps(store.key()).stream(),
+                node.counters().waitMeter().listHeldWorkers(store, node.moments().now()).stream()
+                        .map(held -> new WaitingCheckCounts.WaitingApp(held.app(), (int) held.waiting()))).toList();
     }
 
     private void addRules(String name, List<? extends Rule> rules) {

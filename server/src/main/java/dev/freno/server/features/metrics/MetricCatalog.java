@@ -28,7 +28,7 @@ final class MetricCatalog {
             freno_turn_workers | app, store, state | | Workers that have a turn (running) or wait for a turn (waiting), \
             for at most %d pairs of app and store. Waiting is normal. Only the leader has these series.
             freno_turn_limit | app, store, limit | | Always 1; the label limit names what sets the pace of an app that \
-            takes turns: REPLICA, PRIMARY, PRIORITY (apps of higher priority), RULE or NONE.
+            takes turns: REPLICA, PRIMARY, PRIORITY (apps of higher priority), RULE, STORE (it refuses writes) or NONE.
             freno_app_wait_seconds_total | app, store, cause | | Time that the app's average worker has waited, by \
             cause, such as LAG, THROTTLE, PAUSE, TURN_REPLICA or NO_LEADER. Several nodes can count the same time, \
             so combine nodes with max. At most %d series.

@@ -76,10 +76,11 @@ public final class CheckHandler {
         }
         context.client().suspendIdleTimeout();
         WaitMeter waits = node.counters().waitMeter();
-        waits.openCheck(check);
+        boolean asksForTurn = options.worker() != null && !check.isRead();
+        waits.openCheck(check, asksForTurn);
         return answerCheck(check, options, checker.newConstantRandomGenerator(), untilNanos, false, context)
                 .onComplete(done -> {
-                    waits.closeCheck(check);
+                    waits.closeCheck(check, asksForTurn);
                     context.client().resumeIdleTimeout();
                 });
     }

@@ -1,8 +1,10 @@
 package dev.freno.server.http.wire;
 
 import dev.freno.core.check.CheckRequest;
+import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.StoreKey;
+import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.access.AccessControl;
 import dev.freno.server.config.ConfigLoader.ConfigStatus;
@@ -15,8 +17,11 @@ import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.turn.ReplicaProgress;
 import dev.freno.server.stores.turn.TurnStatus;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +52,23 @@ public record NodeComponents(
         if (!group.isLeader()) {
             return List.of();
         }
-        return store.turns().status(checker.now().nanos()).stream()
-                .map(app -> new AppWorkers(app.app(), app.running(), app.waiting(), nameLimit(app, store.key())))
-                .toList();
+        Moment now = checker.now();
+        Map<String, AppWorkers> byName = new TreeMap<>();
+        for (TurnStatus app : store.turns().status(now.nanos())) {
+            byName.put(
+                    AppName.normalize(app.app()),
+                    new AppWorkers(app.app(), app.running(), app.waiting(), nameLimit(app, store.key())));
+        }
+        if (checker.replicaProgress(store, now) != ReplicaProgress.Unmeasured.NO_TURNS) {
+            for (AppWorkers held : counters.waitMeter().listHeldWorkers(store, now)) {
+                byName.merge(AppName.normalize(held.app()), held, NodeComponents::includeHeldWorkers);
+            }
+        }
+        return List.copyOf(byName.values());
+    }
+
+    private static AppWorkers includeHeldWorkers(AppWorkers queued, AppWorkers held) {
+        return new AppWorkers(queued.app(), queued.running(), Math.max(queued.waiting(), held.waiting()), held.limit());
     }
 
     /** A throttle or a pause withholds turns before any limit of the turns applies. */
@@ -59,6 +78,6 @@ public record NodeComponents(
         Throttle throttle = check.findThrottle(group.rules(), nowMillis);
         boolean isHeld =
                 (throttle != null && throttle.ratio() > 0) || check.findPause(group.rules(), nowMillis) != null;
-        return isHeld ? "RULE" : app.limit().name();
+        return isHeld ? AppWorkers.RULE : app.limit().name();
     }
 }

@@ -3,7 +3,13 @@
 import { cells, h, list, say, table } from "./dom.js";
 import * as words from "./words.js";
 
-const limits = { REPLICA: "a replica", PRIMARY: "the primary", PRIORITY: "apps of higher priority", RULE: "a rule" };
+const limits = {
+  REPLICA: "a replica",
+  PRIMARY: "the primary",
+  PRIORITY: "apps of higher priority",
+  RULE: "a rule",
+  STORE: "the store's refusal",
+};
 
 /** One sentence about an app on a store: its workers, its share of the turns, and what slows it. */
 export function describeWork({ store, work: { workers, turnShare, slowedBy, silentSeconds } }) {

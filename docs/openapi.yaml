@@ -1077,6 +1077,7 @@ components:
         Cause: {type: string, description: The `WaitCause` that has slowed the app in the last 4 seconds; empty if none has}
         SlowedBy: {type: string, description: That cause in words}
         SilentSeconds: {type: integer, description: 'The time since the last check, rounded down to tens'}
+        NoTurnSeconds: {type: integer, description: 'For how long the workers have waited without a single turn, rounded down to tens'}
 
     Throttle:
       type: object
@@ -1437,6 +1438,7 @@ components:
           items: {type: string}
           description: The apps that the store refuses, the one with the most refused checks first
         Held: {type: array, items: {type: string}, description: 'The apps that have to wait because of a throttle, and not because of the store'}
+        WithoutTurn: {type: array, items: {type: string}, description: The apps that have got no turn for 10 seconds; absent if there are none}
         Turns:
           type: array
           items: {$ref: '#/components/schemas/AppWorkers'}

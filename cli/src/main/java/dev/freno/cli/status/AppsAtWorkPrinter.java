@@ -30,9 +30,9 @@ final class AppsAtWorkPrinter {
             for (NodeStatus.StoreStatusView view : node.stores()) {
                 StoreStatus store = view.status();
                 store.waitingApps()
-                        .forEach(app -> apps.add(new AppAtWork(app, store.name(), 0, null, "", "the store", 0)));
+                        .forEach(app -> apps.add(new AppAtWork(app, store.name(), 0, null, "", "the store", 0, 0)));
                 store.throttledApps()
-                        .forEach(app -> apps.add(new AppAtWork(app, store.name(), 0, null, "", "a rule", 0)));
+                        .forEach(app -> apps.add(new AppAtWork(app, store.name(), 0, null, "", "a rule", 0, 0)));
             }
         }
         return apps;
@@ -66,6 +66,9 @@ final class AppsAtWorkPrinter {
 
     private static String describeCause(AppAtWork app) {
         String cause = app.slowedBy().isEmpty() ? "-" : app.slowedBy();
+        if (app.noTurnSeconds() > 0) {
+            return cause + " (no turn for " + DisplayFormat.formatDuration(1_000 * app.noTurnSeconds()) + ")";
+        }
         return cause + (app.silentSeconds() == 0 ? "" : " (no check for " + app.silentSeconds() + " s)");
     }
 

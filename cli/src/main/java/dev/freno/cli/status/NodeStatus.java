@@ -94,7 +94,18 @@ public final class NodeStatus {
     /** Returns the first line of the status, such as "1 of 3 stores refuses writes". */
     String summaryLine() {
         boolean isHealthy = hasLeader() && stores.values().stream().allMatch(StoreStatusView::acceptsWrites);
-        return describeStores() + (pauses.isEmpty() ? "" : (isHealthy ? ", but" : ", and") + " apps are paused");
+        String conjunction = isHealthy ? ", but " : ", and ";
+        if (!pauses.isEmpty()) {
+            return describeStores() + conjunction + "apps are paused";
+        }
+        long withoutTurn = stores.values().stream()
+                .flatMap(store -> store.status.appsWithoutTurn().stream())
+                .distinct()
+                .count();
+        return withoutTurn == 0
+                ? describeStores()
+                : describeStores() + conjunction + withoutTurn + (withoutTurn == 1 ? " app gets" : " apps get")
+                        + " no turn";
     }
 
     private String describeStores() {
@@ -298,9 +309,11 @@ public final class NodeStatus {
          * shortened.
          */
         String describeWaitingApps() {
-            List<String> apps = Stream.concat(
+            List<String> apps = Stream.of(
                             status.waitingApps().stream(),
-                            status.throttledApps().stream().map(app -> app + " (by a rule)"))
+                            status.throttledApps().stream().map(app -> app + " (by a rule)"),
+                            status.appsWithoutTurn().stream().map(app -> app + " (no turn)"))
+                    .flatMap(names -> names)
                     .toList();
             return apps.size() <= MAX_LISTED_APPS
                     ? String.join(", ", apps)

@@ -109,4 +109,17 @@ class StoresCommandTest {
                     .isEqualTo("warning: b:1 cannot be asked: the times for which apps were held may be too high\n");
         }
     }
+
+    /** Regression: the headline was only "main1 accepts writes", while a job stood still. */
+    @Test
+    void statusBeginsWithTheAppsThatGetNoTurn() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
+                {"You": {}, "Leader": "a", "Stores": [{"Name": "mysql/main1", "Reason": "OK", "WithoutTurn": ["report"]}],
+                 "Apps": [{"Name": "report", "Now": [{"Store": "mysql/main1", "Work": {"NoTurnSeconds": 30}}]}]}""")) {
+            assertThat(CommandNode.runWithoutServer("status", "--server", node.url())
+                            .out())
+                    .startsWith("main1 accepts writes, but 1 app gets no turn.")
+                    .contains("no turn for 30 s");
+        }
+    }
 }

@@ -39,6 +39,7 @@ final class AppWaitTracker {
     private long unreportedSleepMillis;
     private long silentMillis;
     private long grantedTurns;
+    private long noTurnMillis;
 
     /** An app's latest verdict, turns and held checks at the time of one sample. */
     static final class Observation {
@@ -81,8 +82,15 @@ final class AppWaitTracker {
         } else {
             report(obstacle, Math.round(share * millis));
         }
-        recentWork.add(new RecentWork.Sample(
-                workers, countNewTurns(seen.turns), obstacle == null ? null : obstacle.cause(), share));
+        long newTurns = countNewTurns(seen.turns);
+        boolean wasAnswered = newTurns > 0 || (seen.latestVerdict != null && waiting == 0);
+        // A worker whose wait has ended without a turn is briefly silent before its next request.
+        if (wasAnswered || seen.turns.running() > 0 || seen.heldBy != null || silentMillis > USUAL_SLEEP_MILLIS) {
+            noTurnMillis = 0;
+        } else if (seen.turns.waiting() > 0) {
+            noTurnMillis += millis;
+        }
+        recentWork.add(new RecentWork.Sample(workers, newTurns, obstacle == null ? null : obstacle.cause(), share));
     }
 
     /** Returns what would refuse the sleeping client now. */
@@ -132,6 +140,7 @@ final class AppWaitTracker {
                 takesTurns ? Double.valueOf(Math.round(100.0 * turns / turnsOfStore) / 100.0) : null,
                 cause == null ? "" : cause.kind().name(),
                 cause == null ? "" : cause.describe(),
-                silentMillis / 10_000 * 10);
+                silentMillis / 10_000 * 10,
+                noTurnMillis / 10_000 * 10);
     }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param cause the name of the {@code WaitCause.Kind} that slows the app most; empty if nothing does
  * @param slowedBy that cause as a phrase
  * @param silentSeconds the time since the app's last check, rounded down to tens
+ * @param noTurnSeconds for how long the workers have waited without getting a single turn, rounded down to tens
  */
 public record AppAtWork(
         String app,
@@ -23,7 +24,8 @@ public record AppAtWork(
         @Nullable Double turnShare,
         String cause,
         String slowedBy,
-        long silentSeconds)
+        long silentSeconds,
+        long noTurnSeconds)
         implements JsonWritable {
     public static final String FIELD = "Work";
 
@@ -45,7 +47,8 @@ public record AppAtWork(
                 json.getNumber("TurnShare"),
                 json.getString("Cause"),
                 json.getString("SlowedBy"),
-                json.getLong("SilentSeconds", 0));
+                json.getLong("SilentSeconds", 0),
+                json.getLong("NoTurnSeconds", 0));
     }
 
     @Override
@@ -54,6 +57,7 @@ public record AppAtWork(
                 .putIfNotNull("TurnShare", turnShare)
                 .put("Cause", cause)
                 .put("SlowedBy", slowedBy)
-                .put("SilentSeconds", silentSeconds);
+                .put("SilentSeconds", silentSeconds)
+                .put("NoTurnSeconds", noTurnSeconds);
     }
 }

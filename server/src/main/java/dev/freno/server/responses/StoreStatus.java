@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param hint advice or a warning for operators, without a final full stop; null if there is none
  * @param waitingApps the apps that the store currently refuses, the one with the most refused checks first
  * @param throttledApps the apps that a throttle refuses on this store
+ * @param appsWithoutTurn the apps whose workers have waited for ten seconds without getting a single turn
  * @param turns the apps that take turns on this store
  * @param otherHosts the hosts of further metrics, such as the replication slots of a PostgreSQL primary; null if the
  *     store has no such metrics
@@ -41,6 +42,7 @@ public record StoreStatus(
         @Nullable String hint,
         List<String> waitingApps,
         List<String> throttledApps,
+        List<String> appsWithoutTurn,
         List<AppWorkers> turns,
         LoadHistory recentLoads,
         List<HostStatusRow> hosts,
@@ -135,6 +137,7 @@ public record StoreStatus(
                 json.getStringOrNull("Hint"),
                 json.getStrings("Waiting"),
                 json.getStrings("Held"),
+                json.getStrings("WithoutTurn"),
                 AppWorkers.readList(json),
                 LoadHistory.fromJson(json),
                 json.mapObjectArray("Hosts", HostStatusRow::fromJson),
@@ -161,7 +164,8 @@ public record StoreStatus(
                 .put("Failure", failure)
                 .put("Hint", hint)
                 .put("Waiting", waitingApps)
-                .put("Held", throttledApps);
+                .put("Held", throttledApps)
+                .putIfNotNull("WithoutTurn", appsWithoutTurn.isEmpty() ? null : appsWithoutTurn);
         AppWorkers.writeListUnlessEmpty(json, turns);
         recentLoads.write(json);
         notes.write(json);

@@ -153,8 +153,9 @@ class MeasuredWaitsTest {
 
         assertThat(AppAtWork.listFromJson(JsonFields.parse(now.getBytes(StandardCharsets.UTF_8))))
                 .containsExactly(
-                        new AppAtWork("gh-ost", "mysql/ok", 0, null, "", "", 0),
-                        new AppAtWork("purge", "mysql/main1", 2, 1.0, "TURN_REPLICA", "turns, paced by a replica", 0));
+                        new AppAtWork("gh-ost", "mysql/ok", 0, null, "", "", 0, 0),
+                        new AppAtWork(
+                                "purge", "mysql/main1", 2, 1.0, "TURN_REPLICA", "turns, paced by a replica", 0, 0));
         assertThat(new OpenApiDocument(node.get(OpenApiDocument.PATH).body())
                         .findSchemaViolations("/now", "get", 200, now))
                 .isEmpty();
@@ -210,5 +211,24 @@ class MeasuredWaitsTest {
         assertThat(node.get("/events?app=growth:mail&refusals=mysql/main1").body())
                 .contains("backup", "quota", "main1")
                 .doesNotContain("billing", "main2");
+    }
+
+    /** Regression: the headlines read "may write" and "No app waits", while a job stood still. */
+    @Tag("all-features")
+    @Test
+    void appThatGetsNoTurnIsReportedUntilItsNextTurn() throws IOException {
+        store.useUpTurns();
+        var _ = node.requestAsync("GET", CHECK + "?worker=w1&wait=60s");
+        store.awaitWaitingWorkers(1);
+        sampleFor(11);
+
+        assertThat(node.get("/now").body()).contains("\"WithoutTurn\":[\"purge\"]", "\"NoTurnSeconds\":10");
+        assertThat(node.get("/explain/purge/mysql/main1").body()).contains("have got no turn for 10 s");
+
+        store.recordLag(0);
+        store.awaitWaitingWorkers(0);
+        sampleFor(2);
+
+        assertThat(node.get("/now").body()).doesNotContain("WithoutTurn");
     }
 }

@@ -49,20 +49,24 @@ public final class StoreJsonRenderer {
     private StoreJsonRenderer() {}
 
     /**
+     * What the apps are doing on one store.
+     *
+     * @param waiting the apps that the store currently refuses, ordered by refused checks, most first
+     * @param blockedByRule the apps that rules refuse on this store
+     * @param withoutTurn the apps that stand still because they get no turn
+     * @param turns the apps that take turns on this store
+     */
+    record StoreActivity(List<String> waiting, List<String> blockedByRule, List<String> withoutTurn, List<AppWorkers> turns) {}
+
+    /**
      * Adds a store's current state to the web page's live data.
      *
      * @param shortName the store's name, without its type if that is unambiguous
-     * @param waiting the apps that the store currently refuses, ordered by refused checks, most first
-     * @param blockedByRule the apps that rules refuse on this store
-     * @param turns the apps that take turns on this store
      */
     static void render(
             WebPageSnapshot snapshot,
             StoreReport report,
-            String shortName,
-            List<String> waiting,
-            List<String> blockedByRule,
-            List<AppWorkers> turns,
+            String shortName, StoreActivity activity,
             StoreLoadHistory history,
             Moment now) {
         StoreState state = report.state();
@@ -143,9 +147,7 @@ public final class StoreJsonRenderer {
                 since,
                 failure,
                 hint,
-                Set.copyOf(waiting),
-                blockedByRule,
-                turns,
+                Set.copyOf(activity.waiting()), activity.blockedByRule(), activity.withoutTurn(), activity.turns(),
                 report.notes().stream().map(StoreReportNote::changeDetectionKey).toList(),
                 history.loadOfLastFullInterval(),
                 (history.currentIntervalIndex() + Math.floorMod(name.hashCode(), RESEND_STEPS)) / RESEND_STEPS));
@@ -180,10 +182,7 @@ public final class StoreJsonRenderer {
                     value,
                     value == null ? null : decisive.roundedLoadRatio(),
                     failure,
-                    hint,
-                    waiting,
-                    blockedByRule,
-                    turns,
+                    hint, activity.waiting(), activity.blockedByRule(), activity.withoutTurn(), activity.turns(),
                     history.toLoadChartData(),
                     hosts,
                     others.isEmpty() ? null : otherHosts);

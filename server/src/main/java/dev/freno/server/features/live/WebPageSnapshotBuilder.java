@@ -19,6 +19,7 @@ import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.ActiveRuleEntry;
+import dev.freno.server.responses.AppAtWork;
 import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.LiveStatusUpdate;
@@ -259,8 +260,9 @@ final class WebPageSnapshotBuilder {
         leaderIds.clear();
         addNodeAndLeaderStatus(hasLeader ? leader : null, hasLeader ? leaderSince : null, noLeaderSince);
         addGroupMembers(others);
-        addStores();
-        checks.recordAppsAtWork(node.counters().waitMeter().listAppsAtWork());
+        Map<StoreKey, List<AppAtWork>> appsAtWork = node.counters().waitMeter().listAppsAtWork();
+ addStores(appsAtWork);
+ checks.recordAppsAtWork(appsAtWork);
         checks.addCheckRatesToWebPage(snapshot);
         events.recentEvents().forEach(snapshot::addEvent);
     }
@@ -321,7 +323,7 @@ final class WebPageSnapshotBuilder {
         snapshot.putJsonFragment("Nodes", json.text(), () -> json);
     }
 
-    private void addStores() {
+    private void addStores(Map<StoreKey, List<AppAtWork>> appsAtWork) {
         List<LiveStore> all = node.stores().allStores();
         Map<String, Integer> storeCountByName = new HashMap<>();
         // Find the checks with a "wait" parameter that are blocked because their store refuses writes. On a store that
@@ -348,19 +350,12 @@ final class WebPageSnapshotBuilder {
                 StoreReport report = node.reports().apply(store);
                 if (report != null) {
                     names.add(store.toString());
-                    StoreJsonRenderer.render(
-                            snapshot,
-                            report,
-                            shortName,
-                            waiting.getOrDefault(store, List.of()),
-                            appsBlockedByRules(live,
-                                    denied.getOrDefault(store, Set.of()),
-                                    waiting.getOrDefault(store, List.of()),
-                                    throttled),
-                            node.listWorkers(live).stream()
-                                    .limit(AppWorkers.MAX_LISTED)
-                                    .toList(),
-                            history,
+                    List<String> refusedApps = waiting.getOrDefault(store, List.of());
+ var activity = new StoreJsonRenderer.StoreActivity(refusedApps,
+   appsBlockedByRules(live, denied.getOrDefault(store, Set.of()), refusedApps, throttled),
+   listAppsWithoutTurn(appsAtWork.getOrDefault(store, List.of())),
+   node.listWorkers(live).stream().limit(AppWorkers.MAX_LISTED).toList());
+ StoreJsonRenderer.render(snapshot, report, shortName, activity, history,
                             node.moments().now());
                 }
             })) {
@@ -409,6 +404,10 @@ final class WebPageSnapshotBuilder {
         return Stream.concat(node.checker().waitingCheckCounts().waitingApps(store.key()).stream(),
                 node.counters().waitMeter().listHeldWorkers(store, node.moments().now()).stream()
                         .map(held -> new WaitingCheckCounts.WaitingApp(held.app(), (int) held.waiting()))).toList();
+    }
+
+    private static List<String> listAppsWithoutTurn(List<AppAtWork> apps) {
+        return apps.stream().filter(app -> app.noTurnSeconds() > 0).map(AppAtWork::app).sorted().toList();
     }
 
     private void addRules(String name, List<? extends Rule> rules) {

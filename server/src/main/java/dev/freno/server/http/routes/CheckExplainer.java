@@ -86,7 +86,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
         return new ExplainCheckResponse(
                 VerdictFormatter.httpStatus(explained.verdict()).code(),
                 explained.verdict().reason().toString(),
-                summarySentence() + describeIdleStore() + share + notes,
+                summarySentence() + turns.describeStandstill() + describeIdleStore() + share + notes,
                 advice == null ? null : advice.remedyAsPlainText(),
                 steps,
                 turns.apps(),

@@ -7,6 +7,7 @@ import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.store.TurnSettings;
 import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.responses.AppAtWork;
 import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.turn.ReplicaProgress;
@@ -19,26 +20,34 @@ import org.jspecify.annotations.Nullable;
  *
  * @param apps the apps that take turns, beginning with the app of the check and its parts
  * @param whyNoTurns why the store gives no turns; null if no such reason is known
+ * @param noTurnSeconds for how long the workers of the check's app have waited without getting a single turn
  */
-record TurnExplanation(List<AppWorkers> apps, @Nullable String whyNoTurns) {
+record TurnExplanation(List<AppWorkers> apps, @Nullable String whyNoTurns, long noTurnSeconds) {
     private static final String HEARTBEAT_ADVICE =
             " If your own query returns the age of a heartbeat in seconds, set MetricIsAge.";
 
     static TurnExplanation of(CheckRequest check, NodeComponents node) {
         LiveStore store = node.checker().findStore(check);
         if (store == null) {
-            return new TurnExplanation(List.of(), null);
+            return new TurnExplanation(List.of(), null, 0);
         }
         if (node.checker().replicaProgress(store, node.checker().now()) == ReplicaProgress.Unmeasured.NO_TURNS) {
             String cause = describeCause(store.state().spec());
-            return new TurnExplanation(List.of(), store.key().name() + " gives no turns: " + cause);
+            return new TurnExplanation(List.of(), store.key().name() + " gives no turns: " + cause, 0);
         }
         List<AppWorkers> apps = node.listWorkers(store).stream()
                 .sorted(Comparator.comparing(
                         workers -> !AppName.selfAndAncestors(workers.app()).contains(check.foldedApp())))
                 .limit(AppWorkers.MAX_LISTED)
                 .toList();
-        return new TurnExplanation(apps, null);
+        long noTurnSeconds = node.counters().waitMeter().listAppsAtWork().getOrDefault(store.key(), List.of()).stream()
+                .filter(app -> AppName.normalize(app.app()).equals(check.foldedApp())).mapToLong(AppAtWork::noTurnSeconds).max().orElse(0);
+        return new TurnExplanation(apps, null, noTurnSeconds);
+    }
+
+    /** Returns a sentence with a leading space if the app stands still although its plain check is allowed. */
+    String describeStandstill() {
+        return noTurnSeconds == 0 ? "" : " But its workers have got no turn for " + noTurnSeconds + " s.";
     }
 
     private static String describeCause(StoreSpec store) {

@@ -188,6 +188,7 @@ class PageIT {
                                     + " / document.querySelector('.cells').clientWidth")
                             .asDouble())
                     .isGreaterThan(0.95);
+            browser.awaitText(".work", "archiver");
             inspect("well");
             node.awaitStatus("/check/" + LONG_NAME + "/mysql/main1", 200);
 
@@ -391,6 +392,7 @@ class PageIT {
             open(node, "");
             pause("", "<b>failover</b>");
             node.awaitStatus("/check/urgent/mysql/billing", 417);
+            browser.awaitText(".work h2", "1 is paused");
 
             pause("urgent", "wrong invoices");
             browser.awaitText("#result code", "freno pause --for");

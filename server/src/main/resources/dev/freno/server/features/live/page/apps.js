@@ -5,6 +5,7 @@ import { appHistory, heldApps } from './server.js'
 import { describeWork } from './turns.js'
 import { describeLastHour, waitsForStore, waitsTable } from './waits.js'
 import * as words from './words.js'
+import { summarizeWork } from './work.js'
 
 const hour = 3_600_000, redraw = 30_000
 const sum = (row, of) => row.now.reduce((sum, one) => sum + of(one), 0)
@@ -86,7 +87,7 @@ export default function apps(state, { name }) {
     if (state.connected && state.now - lately.at >= redraw) readHeld(state.now)
     causes?.update(state)
     const found = mostHeldFirst(all(state.apps, state), state.now).filter(row => label(row).toLowerCase().includes(find))
-    say(title, name ?? words.appsHeadline(state.apps.filter(app => waits(app).length).length, new Set(state.rules.map(rule => rule.app)).size))
+    say(title, name ?? summarizeWork(state.apps))
     say(axis, h('span', null, words.clock(state.now - hour)), h('span', null, 'now'))
     if (name) list(own, rulesOf(state, name, state.apps.find(app => app.name === name)?.now), rule => `${rule.store} ${rule.ratio == null}`, () => h('li'), (row, rule) => say(row, line(rule, name)))
     say(said, !found.length && (name ? `${name} does not ask now.` : find ? `No app matches “${find}”.` : 'No app has asked yet.'))

@@ -3,6 +3,7 @@ import { exempt, isBehind, pauseButton, throttleButton } from './dialog.js'
 import { canvas, h, icon, list, say, settle } from './dom.js'
 import { showEvents } from './events.js'
 import * as words from './words.js'
+import { describeAppsWithoutTurn, workTable } from './work.js'
 import { silent } from './writers.js'
 
 const troublesShown = 5, latestShown = 8, fewStores = 4, stepMillis = 5000
@@ -10,11 +11,11 @@ const troublesShown = 5, latestShown = 8, fewStores = 4, stepMillis = 5000
 export default function overview(state) {
   const title = h('h1'), troubles = h('ul'), more = h('p.quiet')
   const hand = h('ul'), nothing = h('p.quiet'), caption = h('h2'), cells = h('div.cells'), latest = h('ol.events')
-  const all = h('section', null, caption, cells)
+  const all = h('section', null, caption, cells), work = workTable()
   const element = h('div', null,
     h('section.band', null, title, troubles, more),
     h('section.byhand', null, h('h2', null, 'Rules in force', throttleButton(state), pauseButton(state)), nothing, hand),
-    all, h('section.latest', null, h('h2', null, 'Latest'), latest))
+    work.element, all, h('section.latest', null, h('h2', null, 'Latest'), latest))
 
   // Of 500 stores only those are drawn that somebody can see.
   const visible = new Set()
@@ -34,7 +35,9 @@ export default function overview(state) {
     const stores = worstFirst(state.stores, state.now), held = stores.filter(words.refuses).sort((a, b) => b.waiting.length - a.waiting.length)
     const last = state.events.find(event => event.type === 'OK' && !event.host && event.store)
     const steps = sparkSteps(state.stores), top = sparkTop(state.stores)
-    say(title, words.headline(state), state.pauses.length > 0 && `, ${held.length || !state.leader ? 'and' : 'but'} apps are paused`)
+    const standstill = state.pauses.length > 0 ? 'apps are paused' : describeAppsWithoutTurn(state.apps)
+    say(title, words.headline(state), standstill && `, ${held.length || !state.leader ? 'and' : 'but'} ${standstill}`)
+    work.update(state.apps, find !== '')
     const shown = [...Map.groupBy(held, causeKey).values()].flat().slice(0, troublesShown)
     list(troubles, shown, store => store.name, store => makeTrouble(state, store),
       (row, store) => drawTrouble(row, store, shown.slice(0, shown.indexOf(store)), state, steps))

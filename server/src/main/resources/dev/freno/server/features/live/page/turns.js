@@ -12,10 +12,11 @@ const limits = {
 };
 
 /** One sentence about an app on a store: its workers, its share of the turns, and what slows it. */
-export function describeWork({ store, work: { workers, turnShare, slowedBy, silentSeconds } }) {
+export function describeWork({ store, work: { workers, turnShare, slowedBy, silentSeconds, noTurnSeconds } }) {
   const facts = [
     workers > 0 && `${workers} ${workers === 1 ? "worker" : "workers"}`,
     turnShare != null && `${words.percent(turnShare)} of the turns`,
+    noTurnSeconds > 0 && `no turn for ${words.span(1000 * noTurnSeconds)}`,
     silentSeconds > 0 && `no check for ${silentSeconds} s`,
     slowedBy ? `slowed by ${slowedBy}` : !silentSeconds && "runs freely",
   ];

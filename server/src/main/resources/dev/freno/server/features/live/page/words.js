@@ -98,9 +98,6 @@ export function notInForce(node, { files, refused, afterRestart, since }) {
 }
 
 export const waiting = apps => apps.length ? `${many(apps.length, 'app waits', 'apps wait')}: ` : 'No app waits.'
-export const appsHeadline = (waiting, throttled) =>
-  `${waiting ? many(waiting, 'app waits', 'apps wait') : 'No app waits'} for a store${throttled ? `, ${many(throttled, 'is', 'are')} throttled` : ''}`
-
 /** A throttle has a ratio, an exemption has none. */
 export const rule = ({ ratio, store }) => ratio == null ? `may write although ${store ?? 'a store'} is behind`
   : `is throttled${ratio === 1 ? '' : ` by ${share(ratio)}`}${store ? ` on ${store}` : ' everywhere'}`

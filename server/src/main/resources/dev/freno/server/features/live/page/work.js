@@ -1,0 +1,93 @@
+// The apps at work: their headline, and their table on the front page.
+import { cells, h, icon, list, say, table } from "./dom.js";
+import { waitsForStore } from "./waits.js";
+import * as words from "./words.js";
+
+/**
+ * @typedef {{workers: number, turnShare?: number, cause: string, slowedBy: string, silentSeconds: number,
+ *   noTurnSeconds?: number}} Work
+ * @typedef {{store: string, refusedByStore: number, work?: Work}} AppOnStore
+ * @typedef {{name: string, now: AppOnStore[]}} App
+ */
+
+const maxRows = 10;
+
+/** @type {(use: AppOnStore) => boolean} */
+const getsNoTurn = ({ work }) => (work?.noTurnSeconds ?? 0) > 0;
+
+/** @type {(use: AppOnStore) => boolean} */
+const isHeldByRule = ({ work }) => work?.cause === "PAUSE" || work?.cause === "THROTTLE";
+
+/** @type {(apps: App[], matches: (use: AppOnStore) => boolean, singular: string, plural: string) => string} */
+function describeCount(apps, matches, singular, plural) {
+  const count = apps.filter((app) => app.now.some(matches)).length;
+  return count === 0 ? "" : `${count} ${count === 1 ? singular : plural}`;
+}
+
+/** @type {(apps: App[]) => string} */
+export const describeAppsWithoutTurn = (apps) =>
+  describeCount(apps, getsNoTurn, "app gets no turn", "apps get no turn");
+
+/**
+ * Returns a headline such as "3 apps at work, 1 gets no turn".
+ * @type {(apps: App[]) => string}
+ */
+export function summarizeWork(apps) {
+  const counts = [
+    describeCount(apps, (use) => use.work != null || waitsForStore(use), "app at work", "apps at work"),
+    describeCount(apps, waitsForStore, "waits for a store", "wait for a store"),
+    describeCount(apps, getsNoTurn, "gets no turn", "get no turn"),
+    describeCount(apps, ({ work }) => work?.cause === "PAUSE", "is paused", "are paused"),
+    describeCount(apps, ({ work }) => work?.cause === "THROTTLE", "is throttled", "are throttled"),
+  ];
+  return counts.filter(Boolean).join(", ") || "No app is at work";
+}
+
+/** @type {(use: AppOnStore & {app: string, work: Work}) => HTMLElement[]} */
+function renderCells(use) {
+  const { workers, turnShare, slowedBy, silentSeconds, noTurnSeconds = 0 } = use.work;
+  return cells([
+    h("a", { href: words.toApp(use.app) }, use.app),
+    words.short(use.store),
+    workers > 0 ? `${workers}` : "–",
+    turnShare == null ? "–" : words.percent(turnShare),
+    [
+      waitsForStore(use) && icon("behind"),
+      isHeldByRule(use) && icon("hand"),
+      slowedBy || "–",
+      noTurnSeconds > 0 && h("b", null, ` (no turn for ${words.span(1000 * noTurnSeconds)})`),
+      silentSeconds > 0 && ` (no check for ${silentSeconds} s)`,
+    ],
+  ]);
+}
+
+/**
+ * The table is hidden while no app is at work. Apps that stand still come first, so that a long list cannot hide them.
+ * @returns {{element: HTMLElement, update: (apps: App[], isSearching: boolean) => void}}
+ */
+export function workTable() {
+  const title = h("h2");
+  const body = h("tbody");
+  const more = h("p.quiet");
+  const element = h("section.work", null, title, table(["App", "Store", "Workers", "Turns", "Slowed by"], body), more);
+  /** @type {(use: AppOnStore) => number} */
+  const rank = (use) => (getsNoTurn(use) || waitsForStore(use) || isHeldByRule(use) ? 0 : 1);
+  return {
+    element,
+    update(apps, isSearching) {
+      const uses = apps
+        .flatMap((app) => app.now.filter((use) => use.work).map((use) => ({ ...use, app: app.name })))
+        .sort((a, b) => rank(a) - rank(b) || a.app.localeCompare(b.app));
+      element.hidden = isSearching || uses.length === 0;
+      say(title, summarizeWork(apps));
+      list(
+        body,
+        uses.slice(0, maxRows),
+        (use) => `${use.app}/${use.store}`,
+        () => h("tr"),
+        (row, use) => say(row, renderCells(use)),
+      );
+      say(more, uses.length > maxRows && h("a", { href: "#/apps" }, `${uses.length - maxRows} more`));
+    },
+  };
+}

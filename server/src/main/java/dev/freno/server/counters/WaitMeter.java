@@ -72,11 +72,11 @@ public final class WaitMeter {
 
     /** Records the arrival of a check that may wait. The caller must call {@link #closeCheck} after the answer. */
     public void openCheck(CheckRequest check, boolean asksForTurn) {
- openChecks.merge(new OpenCheck(check, asksForTurn), 1, Integer::sum);
+        openChecks.merge(new OpenCheck(check, asksForTurn), 1, Integer::sum);
     }
 
     public void closeCheck(CheckRequest check, boolean asksForTurn) {
- openChecks.computeIfPresent(new OpenCheck(check, asksForTurn), (_, count) -> count == 1 ? null : count - 1);
+        openChecks.computeIfPresent(new OpenCheck(check, asksForTurn), (_, count) -> count == 1 ? null : count - 1);
     }
 
     /** Passes the waits of each sample to the listener, even if there are none. The listener must not block. */
@@ -112,7 +112,7 @@ public final class WaitMeter {
                 pair -> observations.computeIfAbsent(pair, _ -> new Observation());
         checks.takeLatestVerdicts((pair, verdict) -> observationOf.apply(pair).latestVerdict = verdict);
         openChecks.forEach((open, count) -> {
- CheckRequest check = open.request();
+            CheckRequest check = open.request();
             LiveStore store = causes.checker().findStore(check);
             Obstacle obstacle = store == null ? null : causes.findForCheck(check, store.key(), now);
             if (store != null && obstacle != null) {
@@ -146,12 +146,21 @@ public final class WaitMeter {
         trackers.forEach((pair, tracker) ->
                 byStore.computeIfAbsent(pair.store(), _ -> new ArrayList<>()).add(tracker));
         Map<StoreKey, List<AppAtWork>> apps = new HashMap<>();
-        byStore.forEach((store, ofStore) -> {
-            long turns =
-                    ofStore.stream().mapToLong(AppWaitTracker::countRecentTurns).sum();
-            apps.put(store, ofStore.stream().map(app -> app.describeWork(turns)).toList());
-        });
+        byStore.forEach((store, ofStore) -> apps.put(store, describeWork(ofStore)));
         return apps;
+    }
+
+    public synchronized List<AppAtWork> listAppsAtWork(StoreKey store) {
+        return describeWork(trackers.entrySet().stream()
+                .filter(tracker -> store.equals(tracker.getKey().store()))
+                .map(Map.Entry::getValue)
+                .toList());
+    }
+
+    private static List<AppAtWork> describeWork(List<AppWaitTracker> ofStore) {
+        long turns =
+                ofStore.stream().mapToLong(AppWaitTracker::countRecentTurns).sum();
+        return ofStore.stream().map(app -> app.describeWork(turns)).toList();
     }
 
     /**
@@ -161,10 +170,15 @@ public final class WaitMeter {
     public List<AppWorkers> listHeldWorkers(LiveStore store, Moment now) {
         List<AppWorkers> held = new ArrayList<>();
         openChecks.forEach((open, count) -> {
-            boolean isOfStore = open.asksForTurn() && store.equals(causes.checker().findStore(open.request()));
+            boolean isOfStore =
+                    open.asksForTurn() && store.equals(causes.checker().findStore(open.request()));
             Obstacle obstacle = isOfStore ? causes.findForCheck(open.request(), store.key(), now) : null;
             if (obstacle != null) {
-                held.add(new AppWorkers(open.request().app(), 0, count, nameLimit(obstacle.cause().kind())));
+                held.add(new AppWorkers(
+                        open.request().app(),
+                        0,
+                        count,
+                        nameLimit(obstacle.cause().kind())));
             }
         });
         return held;

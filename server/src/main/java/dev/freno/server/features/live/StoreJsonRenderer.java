@@ -55,8 +55,14 @@ public final class StoreJsonRenderer {
      * @param blockedByRule the apps that rules refuse on this store
      * @param withoutTurn the apps that stand still because they get no turn
      * @param turns the apps that take turns on this store
+     * @param advice how to pace the apps better, without a final full stop; null if there is no such advice
      */
-    record StoreActivity(List<String> waiting, List<String> blockedByRule, List<String> withoutTurn, List<AppWorkers> turns) {}
+    record StoreActivity(
+            List<String> waiting,
+            List<String> blockedByRule,
+            List<String> withoutTurn,
+            List<AppWorkers> turns,
+            @Nullable String advice) {}
 
     /**
      * Adds a store's current state to the web page's live data.
@@ -66,7 +72,8 @@ public final class StoreJsonRenderer {
     static void render(
             WebPageSnapshot snapshot,
             StoreReport report,
-            String shortName, StoreActivity activity,
+            String shortName,
+            StoreActivity activity,
             StoreLoadHistory history,
             Moment now) {
         StoreState state = report.state();
@@ -100,7 +107,7 @@ public final class StoreJsonRenderer {
                                                 : null;
         KnownProblem cause = verdict.isAllowed() ? null : report.causeOf(decisive);
         String hint = cause == null
-                ? findWarning(report, now)
+                ? joinHints(activity.advice(), findWarning(report, now))
                 : RefusalCauseAndRemedy.of(cause)
                         .adaptToStore(report, decisive, cause)
                         .remedyAsPlainText()
@@ -147,7 +154,10 @@ public final class StoreJsonRenderer {
                 since,
                 failure,
                 hint,
-                Set.copyOf(activity.waiting()), activity.blockedByRule(), activity.withoutTurn(), activity.turns(),
+                Set.copyOf(activity.waiting()),
+                activity.blockedByRule(),
+                activity.withoutTurn(),
+                activity.turns(),
                 report.notes().stream().map(StoreReportNote::changeDetectionKey).toList(),
                 history.loadOfLastFullInterval(),
                 (history.currentIntervalIndex() + Math.floorMod(name.hashCode(), RESEND_STEPS)) / RESEND_STEPS));
@@ -182,7 +192,11 @@ public final class StoreJsonRenderer {
                     value,
                     value == null ? null : decisive.roundedLoadRatio(),
                     failure,
-                    hint, activity.waiting(), activity.blockedByRule(), activity.withoutTurn(), activity.turns(),
+                    hint,
+                    activity.waiting(),
+                    activity.blockedByRule(),
+                    activity.withoutTurn(),
+                    activity.turns(),
                     history.toLoadChartData(),
                     hosts,
                     others.isEmpty() ? null : otherHosts);
@@ -230,6 +244,10 @@ public final class StoreJsonRenderer {
         }
         double load = threshold > 0 ? value / threshold : value;
         return Math.round(20 * (load <= 1 ? load : 1 + Math.log(load)));
+    }
+
+    private static @Nullable String joinHints(@Nullable String first, @Nullable String second) {
+        return first == null ? second : second == null ? first : first + ". Also, " + second;
     }
 
     private static HostStatusRow toHostDisplayRow(

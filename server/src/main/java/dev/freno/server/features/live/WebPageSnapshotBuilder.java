@@ -79,6 +79,7 @@ final class WebPageSnapshotBuilder {
     private final WebPageSnapshot snapshot;
     private final RecentCheckStatistics checks;
     private final Map<StoreKey, StoreLoadHistory> loads = new HashMap<>();
+    private final Map<StoreKey, OvershootDetector> overshoots = new HashMap<>();
 
     /**
      * Remembers which exception class has been logged for which store, so that a bug in displaying a store is logged
@@ -148,11 +149,18 @@ final class WebPageSnapshotBuilder {
                 boolean hasValue = verdict.decisive().reason().hasMeasuredValue();
                 float load = hasValue ? (float) verdict.decisive().valueRatio() : Float.NaN;
                 history.recordLoad(now.epochMillis(), load);
+                getOrCreateOvershootDetector(store.key())
+                        .recordMetric(
+                                store.state().spec(),
+                                verdict.decisive(),
+                                () -> node.counters().waitMeter().listAppsAtWork(store.key()),
+                                now.nanos());
             })) {
                 history.recordLoad(now.epochMillis(), Float.NaN);
             }
         }
         loads.keySet().retainAll(served);
+        overshoots.keySet().retainAll(served);
         if (Math.abs(now.epochMillis() - stepMillis) >= RecentCheckStatistics.STEP.toMillis()) {
             stepMillis = now.epochMillis();
             checks.startNextInterval();
@@ -173,6 +181,10 @@ final class WebPageSnapshotBuilder {
             }
             return false;
         }
+    }
+
+    private OvershootDetector getOrCreateOvershootDetector(StoreKey store) {
+        return overshoots.computeIfAbsent(store, _ -> new OvershootDetector());
     }
 
     private StoreLoadHistory getOrCreateLoadHistory(StoreKey store, Moment now) {
@@ -261,8 +273,8 @@ final class WebPageSnapshotBuilder {
         addNodeAndLeaderStatus(hasLeader ? leader : null, hasLeader ? leaderSince : null, noLeaderSince);
         addGroupMembers(others);
         Map<StoreKey, List<AppAtWork>> appsAtWork = node.counters().waitMeter().listAppsAtWork();
- addStores(appsAtWork);
- checks.recordAppsAtWork(appsAtWork);
+        addStores(appsAtWork);
+        checks.recordAppsAtWork(appsAtWork);
         checks.addCheckRatesToWebPage(snapshot);
         events.recentEvents().forEach(snapshot::addEvent);
     }
@@ -351,11 +363,23 @@ final class WebPageSnapshotBuilder {
                 if (report != null) {
                     names.add(store.toString());
                     List<String> refusedApps = waiting.getOrDefault(store, List.of());
- var activity = new StoreJsonRenderer.StoreActivity(refusedApps,
-   appsBlockedByRules(live, denied.getOrDefault(store, Set.of()), refusedApps, throttled),
-   listAppsWithoutTurn(appsAtWork.getOrDefault(store, List.of())),
-   node.listWorkers(live).stream().limit(AppWorkers.MAX_LISTED).toList());
- StoreJsonRenderer.render(snapshot, report, shortName, activity, history,
+                    var activity = new StoreJsonRenderer.StoreActivity(
+                            refusedApps,
+                            appsBlockedByRules(live, denied.getOrDefault(store, Set.of()), refusedApps, throttled),
+                            listAppsWithoutTurn(appsAtWork.getOrDefault(store, List.of())),
+                            node.listWorkers(live).stream()
+                                    .limit(AppWorkers.MAX_LISTED)
+                                    .toList(),
+                            getOrCreateOvershootDetector(store)
+                                    .findAdvice(
+                                            live.state().spec(),
+                                            node.moments().now().nanos()));
+                    StoreJsonRenderer.render(
+                            snapshot,
+                            report,
+                            shortName,
+                            activity,
+                            history,
                             node.moments().now());
                 }
             })) {
@@ -387,27 +411,35 @@ final class WebPageSnapshotBuilder {
             LiveStore store, Set<String> denied, List<String> waitForStore, Set<String> throttled) {
         // Include apps whose checks are still blocked by a "wait" parameter, because the check counters include a check
         // only once it is answered. If the store allows writes, such a check can only be waiting because of a rule.
-        return Stream.concat(
-                        denied.stream(),
-                        listWaitingApps(store).stream()
-                                .map(WaitingCheckCounts.WaitingApp::name))
+        return Stream.concat(denied.stream(), listWaitingApps(store).stream().map(WaitingCheckCounts.WaitingApp::name))
                 .distinct()
                 .filter(app -> !waitForStore.contains(app))
                 .filter(app -> AppName.selfAndAncestors(app).stream().anyMatch(throttled::contains)
-                        || node.checker().isPaused(app, store.key(), node.moments().now()))
+                        || node.checker()
+                                .isPaused(app, store.key(), node.moments().now()))
                 .sorted()
                 .toList();
     }
 
     /** Includes the workers that were already waiting for a turn when a refusal began. An app can be listed twice. */
     private List<WaitingCheckCounts.WaitingApp> listWaitingApps(LiveStore store) {
-        return Stream.concat(node.checker().waitingCheckCounts().waitingApps(store.key()).stream(),
-                node.counters().waitMeter().listHeldWorkers(store, node.moments().now()).stream()
-                        .map(held -> new WaitingCheckCounts.WaitingApp(held.app(), (int) held.waiting()))).toList();
+        return Stream.concat(
+                        node.checker().waitingCheckCounts().waitingApps(store.key()).stream(),
+                        node
+                                .counters()
+                                .waitMeter()
+                                .listHeldWorkers(store, node.moments().now())
+                                .stream()
+                                .map(held -> new WaitingCheckCounts.WaitingApp(held.app(), (int) held.waiting())))
+                .toList();
     }
 
     private static List<String> listAppsWithoutTurn(List<AppAtWork> apps) {
-        return apps.stream().filter(app -> app.noTurnSeconds() > 0).map(AppAtWork::app).sorted().toList();
+        return apps.stream()
+                .filter(app -> app.noTurnSeconds() > 0)
+                .map(AppAtWork::app)
+                .sorted()
+                .toList();
     }
 
     private void addRules(String name, List<? extends Rule> rules) {

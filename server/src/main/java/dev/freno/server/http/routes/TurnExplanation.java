@@ -40,8 +40,11 @@ record TurnExplanation(List<AppWorkers> apps, @Nullable String whyNoTurns, long 
                         workers -> !AppName.selfAndAncestors(workers.app()).contains(check.foldedApp())))
                 .limit(AppWorkers.MAX_LISTED)
                 .toList();
-        long noTurnSeconds = node.counters().waitMeter().listAppsAtWork().getOrDefault(store.key(), List.of()).stream()
-                .filter(app -> AppName.normalize(app.app()).equals(check.foldedApp())).mapToLong(AppAtWork::noTurnSeconds).max().orElse(0);
+        long noTurnSeconds = node.counters().waitMeter().listAppsAtWork(store.key()).stream()
+                .filter(app -> AppName.normalize(app.app()).equals(check.foldedApp()))
+                .mapToLong(AppAtWork::noTurnSeconds)
+                .max()
+                .orElse(0);
         return new TurnExplanation(apps, null, noTurnSeconds);
     }
 

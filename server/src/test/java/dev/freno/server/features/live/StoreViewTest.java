@@ -82,7 +82,12 @@ class StoreViewTest {
         WebPageSnapshot snapshot = new WebPageSnapshot(1);
         snapshot.beginNextVersion(1);
         StoreJsonRenderer.render(
-                snapshot, report, "main", new StoreJsonRenderer.StoreActivity(List.of(), List.of(), List.of(), List.of()), new StoreLoadHistory(1), NOW);
+                snapshot,
+                report,
+                "main",
+                new StoreJsonRenderer.StoreActivity(List.of(), List.of(), List.of(), List.of(), null),
+                new StoreLoadHistory(1),
+                NOW);
         String answer = snapshot.changesSince(null).json() + ",\"Id\":\"1\"}";
         assertThat(api().findSchemaViolations("/now", "get", 200, answer)).isEmpty();
         return Objects.requireNonNull(JsonFields.parseOrNull(answer))

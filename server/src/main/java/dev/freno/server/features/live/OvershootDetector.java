@@ -1,0 +1,73 @@
+package dev.freno.server.features.live;
+
+import dev.freno.core.check.CheckReason;
+import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.server.counters.WaitCause;
+import dev.freno.server.responses.AppAtWork;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that jobs with plain checks drive a store's lag far above its threshold, which {@code Foresight} would
+ * prevent. Such jobs overshoot again after each refusal, unlike a replica that has stopped once. Not thread-safe.
+ */
+final class OvershootDetector {
+    /** The lag that counts as an overshoot, as a multiple of the threshold. */
+    private static final double OVERSHOOT_RATIO = 2;
+
+    private static final long REMEMBERED_NANOS = Duration.ofMinutes(15).toNanos();
+
+    private boolean isAboveThreshold;
+
+    /** The app that was writing when the lag passed the threshold; null once its overshoot is counted. */
+    private @Nullable String suspectedApp;
+
+    private @Nullable Overshoot previous;
+    private @Nullable Overshoot latest;
+
+    private record Overshoot(String app, long atNanos) {}
+
+    /** @param apps supplies the store's apps, and is called only when the lag passes the threshold */
+    void recordMetric(StoreSpec store, MetricCheckResult finding, Supplier<List<AppAtWork>> apps, long nowNanos) {
+        boolean wasAboveThreshold = isAboveThreshold;
+        isAboveThreshold = finding.reason() == CheckReason.THRESHOLD_EXCEEDED
+                && finding.threshold() > 0
+                && store.metrics().stream()
+                        .anyMatch(metric -> metric.name().equals(finding.metric()) && metric.isTimeLagMetric());
+        if (isAboveThreshold && !wasAboveThreshold) {
+            suspectedApp = apps.get().stream()
+                    .filter(OvershootDetector::writesWithoutTurns)
+                    .map(AppAtWork::app)
+                    .min(Comparator.naturalOrder())
+                    .orElse(null);
+        }
+        if (isAboveThreshold && suspectedApp != null && finding.valueRatio() >= OVERSHOOT_RATIO) {
+            previous = latest;
+            latest = new Overshoot(suspectedApp, nowNanos);
+            suspectedApp = null;
+        }
+    }
+
+    private static boolean writesWithoutTurns(AppAtWork app) {
+        boolean isHeldByRule =
+                !app.cause().isEmpty() && WaitCause.Kind.valueOf(app.cause()).isRule();
+        return app.turnShare() == null && app.silentSeconds() == 0 && !isHeldByRule;
+    }
+
+    /** Returns advice without a final full stop after two recent overshoots, and otherwise null. */
+    @Nullable String findAdvice(StoreSpec store, long nowNanos) {
+        if (previous == null
+                || latest == null
+                || nowNanos - previous.atNanos() > REMEMBERED_NANOS
+                || store.metrics().stream().anyMatch(MetricSpec::foresight)) {
+            return null;
+        }
+        return "its lag has repeatedly passed twice the threshold while " + latest.app()
+                + " sent plain checks. Set \"Foresight\": true for the store, so that freno paces such jobs by the replicas' backlog";
+    }
+}

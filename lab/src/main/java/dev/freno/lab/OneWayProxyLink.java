@@ -5,6 +5,9 @@ import java.util.concurrent.TimeUnit;
 
 /** One direction of traffic through a {@link FaultProxy}, with the faults that apply to it. Thread-safe. */
 public final class OneWayProxyLink {
+    /** A connection that was idle or late may send the bytes of this much time at once. */
+    private static final long MAX_CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private volatile boolean dropping;
     private boolean isBlocked;
     private long delayNanos;
@@ -64,13 +67,17 @@ public final class OneWayProxyLink {
     /**
      * Simulates the proxy's bandwidth limit by blocking for as long as the given number of bytes would take to
      * transfer. Changing the limit ends the wait early.
+     *
+     * @param startNanos when the transfer was due to start. Counting from the present instead would lose bandwidth
+     *     whenever a wait ends late
+     * @return when the transfer was due to end
      */
-    synchronized void awaitBandwidthLimit(int bytes) throws InterruptedException {
-        long start = System.nanoTime();
+    synchronized long awaitBandwidthLimit(int bytes, long startNanos) throws InterruptedException {
         long limit = bytesPerSecond;
-        long nanos = limit == Long.MAX_VALUE ? 0 : bytes * 1_000_000_000L / limit;
-        while (limit == bytesPerSecond && start + nanos > System.nanoTime()) {
-            TimeUnit.NANOSECONDS.timedWait(this, start + nanos - System.nanoTime());
+        long endNanos = Math.max(startNanos, System.nanoTime() - MAX_CATCH_UP_NANOS) + bytes * 1_000_000_000L / limit;
+        while (limit == bytesPerSecond && endNanos > System.nanoTime()) {
+            TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
         }
+        return Math.min(endNanos, System.nanoTime());
     }
 }

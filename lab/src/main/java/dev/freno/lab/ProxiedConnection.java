@@ -81,9 +81,10 @@ final class ProxiedConnection {
         });
         runInBackground(() -> {
             OutputStream out = to.getOutputStream();
+            long busyUntilNanos = System.nanoTime();
             for (ReceivedBytes chunk = queue.take(); chunk.bytes.length > 0; chunk = queue.take()) {
                 flow.waitUntilUnblockedAndDelayed(chunk.arrivedNanos);
-                flow.awaitBandwidthLimit(chunk.bytes.length);
+                busyUntilNanos = flow.awaitBandwidthLimit(chunk.bytes.length, busyUntilNanos);
                 out.write(chunk.bytes);
                 freeBytes.release(chunk.bytes.length);
             }

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 public final class FrenoNodeProcess extends ServerProcess implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
     private static final Duration REPORT_LIMIT = Duration.ofSeconds(10);
+    private static final String CONFIG_FILE = "freno.conf.json";
 
     private final int number;
     private final Path directory;
@@ -35,11 +37,33 @@ public final class FrenoNodeProcess extends ServerProcess implements AutoCloseab
      */
     FrenoNodeProcess(int number, int port, List<String> serveCommandLine, Path directory, String config)
             throws IOException {
+        this(
+                number,
+                port,
+                ChildProcess.appendArguments(serveCommandLine, "" + directory.resolve(CONFIG_FILE)),
+                directory);
+        Files.createDirectories(directory.resolve("raft"));
+        Files.writeString(configFile(), config);
+    }
+
+    private FrenoNodeProcess(int number, int port, List<String> command, Path directory) {
         super("node " + number, port);
         this.number = number;
         this.directory = directory;
-        Files.createDirectories(directory.resolve("raft"));
-        this.command = ChildProcess.appendArguments(serveCommandLine, "" + Files.writeString(configFile(), config));
+        this.command = command;
+    }
+
+    /** Starts {@code freno serve} with options such as {@code --database} in place of a file, without waiting. */
+    public static FrenoNodeProcess startForPostgres(
+            List<String> serveCommandLine, int port, Path directory, String password, List<String> options) {
+        List<String> command =
+                new ArrayList<>(List.of("/usr/bin/env", "XDG_STATE_HOME=" + directory, "PGPASSWORD=" + password));
+        command.addAll(serveCommandLine.subList(0, serveCommandLine.lastIndexOf("--config")));
+        command.add("--http-port=" + port);
+        command.addAll(options);
+        FrenoNodeProcess node = new FrenoNodeProcess(1, port, command, directory);
+        node.startWithoutWaiting();
+        return node;
     }
 
     /**
@@ -82,7 +106,7 @@ public final class FrenoNodeProcess extends ServerProcess implements AutoCloseab
 
     /** Returns the path of the node's configuration file. */
     public Path configFile() {
-        return directory.resolve("freno.conf.json");
+        return directory.resolve(CONFIG_FILE);
     }
 
     /** Returns the node's direct HTTP address, which bypasses the fault-injecting proxies. */

@@ -1,6 +1,7 @@
 package dev.freno.bench;
 
 import dev.freno.bench.workers.Gate;
+import dev.freno.bench.workers.InsertScenes;
 import dev.freno.bench.workers.Scene;
 import dev.freno.bench.workers.SceneReport;
 import dev.freno.bench.workers.SceneRun;
@@ -15,8 +16,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,6 +30,12 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "workers", description = "Lag and speed with many workers: turns, beside plain checks and Foresight.")
 final class WorkersBench extends Bench.RepeatedBench {
+    private static final Map<String, Servers> SERVERS_FOR_INSERTS = Map.of(
+            "mariadb", Servers.MARIADB_LINK,
+            "postgresql", Servers.POSTGRESQL_LINK,
+            "mysql", Servers.MYSQL_LINK,
+            "mysql-no-gtids", Servers.MYSQL_LINK_WITHOUT_GTIDS);
+
     @Option(
             names = "--scene",
             paramLabel = "NAME",
@@ -42,6 +52,13 @@ final class WorkersBench extends Bench.RepeatedBench {
             description = "What holds the workers back: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     List<Gate> gates = List.of();
 
+    @Option(
+            names = "--server",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Where the insert scenes run: mariadb (the default), postgresql, mysql, mysql-no-gtids.")
+    List<String> serverNames = List.of("mariadb");
+
     @Option(names = "--seconds", description = "How long each run is measured (default: ${DEFAULT-VALUE}).")
     int seconds = 40;
 
@@ -54,7 +71,7 @@ final class WorkersBench extends Bench.RepeatedBench {
     static final class SceneNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Scenes.ALL.stream().map(Scene::name).iterator();
+            return listScenes(List.of("mariadb")).map(Scene::name).iterator();
         }
     }
 
@@ -66,21 +83,39 @@ final class WorkersBench extends Bench.RepeatedBench {
     void validateOptions() {
         super.validateOptions();
         requireOptionAtLeast(1, "--seconds", seconds);
-        for (String name : sceneNames) {
-            Optional<Scene> scene = Scenes.find(name);
+        for (String name : serverNames) {
             requireValidOption(
-                    scene.isPresent(), "--scene: '" + name + "' is none of " + String.join(", ", new SceneNames()));
-            requireValidOption(canRun(scene.orElseThrow()), "--scene " + name + " needs --mysql");
+                    SERVERS_FOR_INSERTS.containsKey(name),
+                    "--server: '" + name + "' is none of mariadb, postgresql, mysql and mysql-no-gtids");
+            requireValidOption(
+                    !findServers(name).needsMySql() || mySql.isPresent(), "--server " + name + " needs --mysql");
+        }
+        List<String> knownNames =
+                listScenes(serverNames).map(Scene::name).distinct().toList();
+        for (String name : sceneNames) {
+            requireValidOption(
+                    knownNames.contains(name), "--scene: '" + name + "' is none of " + String.join(", ", knownNames));
+            requireValidOption(Scenes.find(name).map(this::canRun).orElse(true), "--scene " + name + " needs --mysql");
         }
     }
 
+    private static Servers findServers(String name) {
+        return Objects.requireNonNull(SERVERS_FOR_INSERTS.get(name));
+    }
+
+    private static Stream<Scene> listScenes(List<String> serverNames) {
+        return Stream.concat(
+                Scenes.ALL.stream(),
+                serverNames.stream().flatMap(name -> InsertScenes.listFor(findServers(name)).stream()));
+    }
+
     private boolean canRun(Scene scene) {
-        return scene.servers() != Servers.MYSQL || mySql.isPresent();
+        return !scene.servers().needsMySql() || mySql.isPresent();
     }
 
     @Override
     void measure() throws IOException, SQLException, InterruptedException, ExecutionException {
-        List<Scene> chosen = Scenes.ALL.stream()
+        List<Scene> chosen = listScenes(serverNames)
                 .filter(scene -> sceneNames.isEmpty() ? canRun(scene) : sceneNames.contains(scene.name()))
                 .toList();
         out.println("Runs: " + chosen.size() * gates.size() * rounds + ", of " + seconds

@@ -33,6 +33,9 @@ class BenchCommandTest {
                 "check --against 127.0.0.1:8080",
                 "workers --scene nine",
                 "workers --seconds 0",
+                "workers --server oracle",
+                "workers --server mysql-no-gtids",
+                "workers --scene insert-free-indexes --server postgresql",
                 "everything")) {
             assertThat(run(("bench " + words).split(" "))).as(words).isEqualTo(2);
         }

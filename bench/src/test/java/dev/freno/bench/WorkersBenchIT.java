@@ -10,22 +10,33 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs one scene of {@code freno bench workers} for a second. */
+/** Runs scenes of {@code freno bench workers} for a second each. */
 @Tag("slow")
 class WorkersBenchIT {
     @Test
     void workersBenchmarkPrintsTheLagAndTheShareOfEachApp() throws Exception {
+        assertThat(runScene("mixed", Gate.TURNS, "mariadb"))
+                .contains("imitates a primary with many cores")
+                .containsPattern("\\| mixed \\| turns \\| \\d+\\.\\d\\d \\| .* \\| plain .*, turns .* \\|");
+    }
+
+    @Test
+    void insertSceneRunsOnPostgresWithoutAConfigurationFile() throws Exception {
+        assertThat(runScene("insert-small", Gate.BLOCK, "postgresql"))
+                .contains("serve --database")
+                .containsPattern("\\| insert-small \\| block \\| \\d+\\.\\d\\d \\| .* \\| \\d+ rows/s \\|");
+    }
+
+    private static String runScene(String scene, Gate gate, String server) throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         WorkersBench bench = new WorkersBench();
         bench.serveCommandLine = FrenoCommandLines.serveCommand();
-        bench.sceneNames = List.of("mixed");
-        bench.gates = List.of(Gate.TURNS);
+        bench.sceneNames = List.of(scene);
+        bench.gates = List.of(gate);
+        bench.serverNames = List.of(server);
         bench.seconds = 1;
         bench.out = new PrintStream(out, true, StandardCharsets.UTF_8);
         bench.measure();
-
-        assertThat(out.toString(StandardCharsets.UTF_8))
-                .contains("imitates a primary with many cores")
-                .containsPattern("\\| mixed \\| turns \\| \\d+\\.\\d\\d \\| .* \\| plain .*, turns .* \\|");
+        return out.toString(StandardCharsets.UTF_8);
     }
 }

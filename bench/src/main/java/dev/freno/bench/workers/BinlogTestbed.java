@@ -23,17 +23,37 @@ abstract sealed class BinlogTestbed extends Testbed permits MariaDbTestbed, MySq
     @Override
     final Connection connect(DatabaseServer server) throws SQLException {
         Connection connection = server.connect();
-        connection.setCatalog("bench");
-        return connection;
+        try {
+            connection.setCatalog("bench");
+            return connection;
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
+        }
     }
 
     @Override
-    void createTables() throws SQLException {
+    final String sleepSql(double seconds) {
+        return "select sleep(" + seconds + ")";
+    }
+
+    @Override
+    final void purgeLogs() {
+        Stream.concat(Stream.of(primary()), replica().stream())
+                .forEach(server -> server.execute("flush local binary logs", "purge binary logs before now()"));
+    }
+
+    @Override
+    void createDatabase() {
+        primary().execute("create database bench");
+    }
+
+    @Override
+    void createUpdatedTables() throws SQLException {
         // A new index has full pages by default, so the first run would split a page for nearly each row.
         Stream.concat(Stream.of(primary()), replica().stream())
                 .forEach(server -> server.execute("set global innodb_fill_factor = 70"));
-        primary().execute("create database bench");
-        super.createTables();
+        super.createUpdatedTables();
         executeOnPrimary(
                 "create table counters (id int primary key, n int not null)",
                 "insert into counters select n, 0 from " + numberSeriesSql(MAX_WORKERS),
@@ -47,7 +67,7 @@ abstract sealed class BinlogTestbed extends Testbed permits MariaDbTestbed, MySq
     }
 
     @Override
-    public void prepareRun(Scene scene) {
+    void prepareUpdates(Scene scene) {
         setReplicaSlowness(0);
         awaitReplicaCaughtUp();
         setReplicaSlowness(scene.has(Scene.Condition.HEALTHY) ? 0 : 1);
@@ -68,7 +88,7 @@ abstract sealed class BinlogTestbed extends Testbed permits MariaDbTestbed, MySq
                 .formatted(seconds, worker);
     }
 
-    private void executeOnReplica(String sql) {
+    final void executeOnReplica(String sql) {
         replica().orElseThrow().execute("set sql_log_bin = 0", sql);
     }
 }

@@ -2,19 +2,48 @@ package dev.freno.bench.workers;
 
 import java.util.Locale;
 
-/** What holds the workers back. */
+/** What holds the workers back: the way in which they ask, and whether the store has {@code Foresight}. */
 public enum Gate {
-    /** The workers send plain checks. */
-    PLAIN,
-    /** The workers send plain checks, and the store has {@code Foresight}. */
-    FORESIGHT,
-    /** The workers ask for turns. */
-    TURNS,
-    /** The workers do not ask freno. */
-    NONE;
+    PLAIN(Caller.WAITING_CHECKS, false),
+    FORESIGHT(Caller.WAITING_CHECKS, true),
+    GEM(Caller.GEM, false),
+    GEM_FORESIGHT(Caller.GEM, true),
+    GHOST(Caller.GHOST, false),
+    GHOST_FORESIGHT(Caller.GHOST, true),
+    TURNS(Caller.WAIT, false),
+    BLOCK(Caller.BLOCK, false),
+    NONE(Caller.NONE, false);
+
+    /** The way in which a worker asks freno. */
+    enum Caller {
+        /** Sends a plain check, and after a refusal checks with {@code wait}. */
+        WAITING_CHECKS,
+        /** Sends a plain check, and pauses for half a second after a refusal, like the original's Ruby gem. */
+        GEM,
+        /** Sends plain checks in the background, like gh-ost. */
+        GHOST,
+        /** Takes a turn that lasts until the next request, like a client's {@code wait}. */
+        WAIT,
+        /** Takes a turn and ends it after the write, like a client's block. */
+        BLOCK,
+        /** Does not ask freno. */
+        NONE
+    }
+
+    final Caller caller;
+    final boolean hasForesight;
+
+    Gate(Caller caller, boolean hasForesight) {
+        this.caller = caller;
+        this.hasForesight = hasForesight;
+    }
+
+    boolean takesTurns() {
+        return caller == Caller.WAIT || caller == Caller.BLOCK;
+    }
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -15,7 +15,7 @@ final class Heartbeat {
 
     private Heartbeat() {}
 
-    /** Measures until the run ends, and passes each sample to the listener at once. */
+    /** Writes heartbeats until the run ends. From the start of the run, passes each sample to the listener at once. */
     static List<RunResult.LagSample> measureLag(Testbed testbed, RunClock clock, Consumer<RunResult.LagSample> listener)
             throws SQLException {
         List<RunResult.LagSample> samples = new ArrayList<>();
@@ -28,12 +28,15 @@ final class Heartbeat {
                 write.executeUpdate();
                 clock.sleep(INTERVAL_SECONDS);
                 double asked = clock.now();
+                if (asked < 0) {
+                    continue;
+                }
                 try (ResultSet row = read.executeQuery()) {
                     row.next();
                     samples.add(new RunResult.LagSample(asked, asked - Math.max(0, clock.secondsAt(row.getLong(1)))));
                 }
                 listener.accept(samples.getLast());
-            } while (clock.isRunning());
+            } while (clock.isRunning() || samples.isEmpty());
         }
         return samples;
     }

@@ -64,6 +64,11 @@ final class MariaDbTestbed extends BinlogTestbed {
         return List.of(sleepingUpdateSql(worker, seconds));
     }
 
+    @Override
+    void replicateFrom(int port) {
+        lab.changeReplicationSource(0, port);
+    }
+
     /** Also connects a distant replica directly to the primary again. */
     @Override
     void awaitReplicaCaughtUp() {
@@ -71,13 +76,13 @@ final class MariaDbTestbed extends BinlogTestbed {
     }
 
     @Override
-    public void prepareRun(Scene scene) {
+    void prepareUpdates(Scene scene) {
         if (replica().isEmpty()) {
             // The assignment returns when InnoDB's purge has caught up.
             primary().execute("set global innodb_max_purge_lag_wait = 0", "reset master");
             return;
         }
-        super.prepareRun(scene);
+        super.prepareUpdates(scene);
         if (scene.has(Scene.Condition.DISTANT)) {
             replicateThroughDistantLink();
         }
@@ -94,7 +99,7 @@ final class MariaDbTestbed extends BinlogTestbed {
     }
 
     @Override
-    public void close() {
+    void stopServers() {
         sourceAddress.close();
         distantLink.close();
         lab.close();

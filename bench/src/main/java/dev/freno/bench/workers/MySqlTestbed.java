@@ -1,5 +1,6 @@
 package dev.freno.bench.workers;
 
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.MySqlServer;
@@ -10,35 +11,47 @@ import java.util.Optional;
 
 /** A MySQL primary and a replica with four parallel appliers, which is the default of MySQL 8.4. */
 final class MySqlTestbed extends BinlogTestbed {
-    private static final String[] OPTIONS = {
-        "--gtid-mode=ON",
-        "--enforce-gtid-consistency=ON",
-        "--replica-parallel-workers=4",
-        "--sync-binlog=0",
-        "--innodb-flush-log-at-trx-commit=0",
-        "--innodb-buffer-pool-size=256M",
-        "--innodb-redo-log-capacity=256M",
-        "--log-statements-unsafe-for-binlog=OFF",
-        "--cte-max-recursion-depth=1000000"
-    };
+    private static final List<String> OPTIONS = List.of(
+            "--enforce-gtid-consistency=ON",
+            "--replica-parallel-workers=4",
+            "--sync-binlog=0",
+            "--innodb-flush-log-at-trx-commit=0",
+            "--innodb-buffer-pool-size=256M",
+            "--innodb-redo-log-capacity=256M",
+            "--log-statements-unsafe-for-binlog=OFF",
+            "--cte-max-recursion-depth=1000000");
 
     private final MySqlServer primary;
     private final MySqlServer replica;
 
-    MySqlTestbed(Path installation) {
-        primary = MySqlServer.start(installation, 1, OPTIONS);
-        replica = MySqlServer.start(installation, 2, OPTIONS);
+    MySqlTestbed(Path installation, boolean hasGtids) {
+        String[] options = ChildProcess.appendArguments(OPTIONS, "--gtid-mode=" + (hasGtids ? "ON" : "OFF"))
+                .toArray(String[]::new);
+        primary = MySqlServer.start(installation, 1, options);
+        replica = MySqlServer.start(installation, 2, options);
         replica.execute(
                 """
                 change replication source to source_host = '%s', source_port = %s, source_user = '%s',
-                source_password = '%s', get_source_public_key = 1, source_auto_position = 1
+                source_password = '%s', get_source_public_key = 1, source_auto_position = %s
                 """.formatted(
                                 primary.host(),
                                 primary.port(),
                                 primary.replicationUser().name(),
-                                primary.replicationUser().password()),
+                                primary.replicationUser().password(),
+                                hasGtids ? 1 : 0),
                 "start replica",
                 "set global read_only = 1");
+    }
+
+    /** Without GTIDs, the replica starts again at the beginning of the binary log, which is still empty. */
+    @Override
+    void replicateFrom(int port) {
+        replica.execute("stop replica", "change replication source to source_port = " + port, "start replica");
+    }
+
+    @Override
+    void createDatabase() {
+        super.createDatabase();
         // Replication gives freno's account the same password on both servers.
         primary.execute(
                 "alter user freno@'%' identified by '" + primary.probeUser().password() + "'",
@@ -72,8 +85,8 @@ final class MySqlTestbed extends BinlogTestbed {
     }
 
     @Override
-    void createTables() throws SQLException {
-        super.createTables();
+    void createUpdatedTables() throws SQLException {
+        super.createUpdatedTables();
         executeOnPrimary("update slowness set factor = 0");
     }
 
@@ -92,7 +105,7 @@ final class MySqlTestbed extends BinlogTestbed {
     }
 
     @Override
-    public void close() {
+    void stopServers() {
         replica.close();
         primary.close();
     }

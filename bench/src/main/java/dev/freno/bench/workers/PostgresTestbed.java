@@ -60,7 +60,26 @@ final class PostgresTestbed extends Testbed {
     }
 
     @Override
-    public void prepareRun(Scene scene) throws SQLException {
+    String sleepSql(double seconds) {
+        return "select pg_sleep(" + seconds + ")";
+    }
+
+    /** Gives the standby a slot, because a checkpoint would remove WAL that still waits for the limited link. */
+    @Override
+    void replicateFrom(int port) {
+        lab.primary().execute("select pg_create_physical_replication_slot('standby')");
+        lab.standby(0).alterSystemSetting("primary_slot_name", "standby");
+        lab.standby(0).replicateFrom(port);
+    }
+
+    @Override
+    void purgeLogs() {
+        lab.checkpoint();
+        lab.standby(0).execute("checkpoint");
+    }
+
+    @Override
+    void prepareUpdates(Scene scene) throws SQLException {
         lab.replicas().forEach(PostgresServer::resumeProcess);
         executeOnPrimary("cluster items using items_pkey", "vacuum analyze");
         lab.checkpoint();
@@ -73,7 +92,7 @@ final class PostgresTestbed extends Testbed {
     }
 
     @Override
-    public void close() {
+    void stopServers() {
         lab.close();
     }
 }

@@ -3,12 +3,18 @@ package dev.freno.bench.workers;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** The time of one run, which starts when this clock is created. Thread-safe. */
+/** The time of one run. Thread-safe. */
 final class RunClock {
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private final double length;
 
     RunClock(Duration length) {
+        this(Duration.ZERO, length);
+    }
+
+    /** Creates the clock of a run that starts after a delay. Until then, the time is negative. */
+    RunClock(Duration delay, Duration length) {
+        this.startNanos = System.nanoTime() + delay.toNanos();
         this.length = length.toNanos() / 1e9;
     }
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.OptionalDouble;
 import java.util.Set;
 
-/** One workload of {@link Scenes}. Immutable. */
+/** One workload of {@link Scenes} or {@link InsertScenes}. Immutable. */
 public record Scene(String name, Servers servers, Set<Condition> conditions, List<Job> jobs) {
     /** The share of a run after which a scene changes: 15 of 40 seconds. */
     static final double TURNING_POINT = 0.375;
@@ -14,8 +14,10 @@ public record Scene(String name, Servers servers, Set<Condition> conditions, Lis
 
     /** How a scene differs from one node that watches a replica which is slower than the workers. */
     enum Condition {
-        /** Chunks do not sleep on the replica. */
+        /** Chunks do not sleep on the replica, and its link has no limit. */
         HEALTHY,
+        /** The limited link carries 0.5 MB a second instead of 2, so that a small machine can overload it. */
+        NARROW_LINK,
         /** The binary log reaches the replica 0.6 seconds late. */
         DISTANT,
         /** The store's metric is {@code Seconds_Behind_Master}. */
@@ -40,6 +42,13 @@ public record Scene(String name, Servers servers, Set<Condition> conditions, Lis
 
     boolean has(Condition condition) {
         return conditions.contains(condition);
+    }
+
+    long linkBytesPerSecond() {
+        if (has(Condition.HEALTHY)) {
+            return Long.MAX_VALUE;
+        }
+        return has(Condition.NARROW_LINK) ? 500_000 : 2_000_000;
     }
 
     List<String> appsWith(Job.Habit habit) {

@@ -28,6 +28,13 @@ public final class SceneNodes implements AutoCloseable {
     public SceneNodes(List<String> serveCommandLine, Testbed testbed, Scene scene, Gate gate, int port)
             throws IOException {
         Path directory = Files.createTempDirectory(testbed.directory(), "nodes");
+        if (scene.servers() == Servers.POSTGRESQL_LINK) {
+            store = "postgresql/postgres";
+            group = Optional.empty();
+            nodes = List.of(FrenoNodeProcess.startForPostgres(
+                    serveCommandLine, port, directory, testbed.frenoAccount().password(), databaseOptions(testbed)));
+            return;
+        }
         String stores = StoresConfigJson.jsonForDatabaseType(
                 testbed.storeKind(),
                 testbed.frenoAccount(),
@@ -42,15 +49,23 @@ public final class SceneNodes implements AutoCloseable {
                 : List.of(FrenoNodeProcess.startStandalone(serveCommandLine, port, directory, stores));
     }
 
+    private static List<String> databaseOptions(Testbed testbed) {
+        return List.of(
+                "--database=postgresql://%s@%s/postgres"
+                        .formatted(
+                                testbed.frenoAccount().name(), testbed.primary().address()),
+                "--max-lag=" + Math.round(THRESHOLD_SECONDS * 1_000) + "ms");
+    }
+
     private static String storeKeys(Scene scene, Gate gate) {
         String keys = THRESHOLD_KEY;
         if (scene.has(Condition.WHOLE_SECONDS)) {
             keys += "\"MetricQuery\": \"replication-lag\", ";
-        } else if (gate == Gate.FORESIGHT) {
+        } else if (gate.hasForesight) {
             keys += "\"Foresight\": true, ";
         }
         List<String> namedApps = scene.appsWith(Job.Habit.POLLS_AS_NAMED_APP);
-        if (gate == Gate.TURNS && !namedApps.isEmpty()) {
+        if (gate.takesTurns() && !namedApps.isEmpty()) {
             keys += "\"TurnApps\": [\"" + String.join("\", \"", namedApps) + "\"], ";
         }
         return keys;

@@ -53,6 +53,9 @@ public final class SceneReport {
 
     private String formatNotes(Gate gate) {
         StringJoiner notes = new StringJoiner(", ");
+        if (scene.servers().hasLimitedLink()) {
+            notes.add(format("%.0f rows/s", median(gate, run -> run.appliedWork() / run.seconds())));
+        }
         List<String> apps = scene.jobs().stream()
                 .filter(job -> job.habit() != Job.Habit.NEVER_ASKS)
                 .map(Job::app)

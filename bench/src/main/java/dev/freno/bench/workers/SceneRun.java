@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -53,8 +54,9 @@ public record SceneRun(Testbed testbed, List<String> serveCommandLine, Scene sce
         try (SceneNodes nodes = new SceneNodes(serveCommandLine, testbed, scene, gate, port);
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Job job : scene.jobs()) {
+                AtomicInteger chunksOfJob = new AtomicInteger();
                 for (int i = 0; i < job.workers(); i++) {
-                    workers.add(new Worker(workers.size(), job, testbed));
+                    workers.add(new Worker(workers.size(), job, chunksOfJob, testbed));
                 }
             }
             nodes.awaitAllowedCheck();
@@ -65,8 +67,7 @@ public record SceneRun(Testbed testbed, List<String> serveCommandLine, Scene sce
             double applicationP95 = Double.NaN;
             List<Future<?>> tasks;
             if (testbed.replica().isPresent()) {
-                var _ = Heartbeat.measureLag(testbed, new RunClock(leadTime), _ -> {});
-                RunClock clock = new RunClock(length);
+                RunClock clock = new RunClock(leadTime, length);
                 tasks = startTasks(threads, workers, nodes, clock);
                 lag = Heartbeat.measureLag(testbed, clock, lagListener);
             } else {

@@ -117,7 +117,7 @@ public final class Scenes {
     }
 
     private static Job job(String app, int workers, Chunk chunk) {
-        return new Job(app, workers, chunk, 0, Job.Habit.USUAL);
+        return new Job(app, workers, chunk);
     }
 
     private static Job[] jobsWithOneWorker(int count, Chunk chunk) {

@@ -2,6 +2,7 @@ package dev.freno.bench.workers;
 
 import dev.freno.bench.SimpleHttpClient;
 import dev.freno.bench.TimedResponse;
+import dev.freno.bench.workers.Gate.Caller;
 import dev.freno.bench.workers.Job.Habit;
 import dev.freno.server.net.JsonFields;
 import java.net.InetSocketAddress;
@@ -10,12 +11,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
 
 /**
- * Asks freno for one worker, with the timing of the Python client or of the original's Ruby gem. The benchmark has its
- * own client, so that all gates differ only in their requests. Not thread-safe.
+ * Asks freno for one worker, with the timing of the Python client, the original's Ruby gem or gh-ost. The benchmark has
+ * its own client, so that all gates differ only in their requests. Not thread-safe.
  */
 final class WorkerClient implements AutoCloseable {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
@@ -25,13 +27,19 @@ final class WorkerClient implements AutoCloseable {
     /** The gem raises {@code WaitedTooLong} at the refusal that follows ten seconds of pauses. */
     private static final int GEM_MAX_REFUSALS = 21;
 
+    /** Blocks that follow each other this closely are a loop over rows, and share a turn while it is reusable. */
+    private static final double LOOP_GAP_SECONDS = 0.005;
+
     private final List<SimpleHttpClient> nodes = new ArrayList<>();
     private final String checkPath;
     private final Gate gate;
     private final Habit habit;
     private final RunClock clock;
+    private final Optional<GhostThrottler> ghost;
     private UUID workerId = UUID.randomUUID();
     private double permittedUntil;
+    private double blockEnded = Double.NEGATIVE_INFINITY;
+    private boolean isLoop;
     private int errors;
 
     WorkerClient(List<InetSocketAddress> addresses, String checkPath, Gate gate, Habit habit, RunClock clock) {
@@ -39,29 +47,50 @@ final class WorkerClient implements AutoCloseable {
         this.gate = gate;
         this.habit = habit;
         this.clock = clock;
-        addresses.forEach(
-                address -> nodes.add(new SimpleHttpClient(address, isGem() ? GEM_ANSWER_LIMIT : ANSWER_LIMIT)));
+        addresses.forEach(address ->
+                nodes.add(new SimpleHttpClient(address, caller() == Caller.GEM ? GEM_ANSWER_LIMIT : ANSWER_LIMIT)));
+        ghost = caller() == Caller.GHOST
+                ? Optional.of(GhostThrottler.start(addresses.getFirst(), checkPath, clock))
+                : Optional.empty();
     }
 
-    private boolean isGem() {
-        return habit == Habit.POLLS || habit == Habit.POLLS_AS_NAMED_APP;
+    private Caller caller() {
+        if (gate == Gate.NONE || habit == Habit.NEVER_ASKS) {
+            return Caller.NONE;
+        }
+        return habit == Habit.POLLS || habit == Habit.POLLS_AS_NAMED_APP ? Caller.GEM : gate.caller;
     }
 
     /** Returns true when the worker may write, or false when the run has ended. */
     boolean awaitPermission() {
-        if (gate == Gate.NONE || habit == Habit.NEVER_ASKS) {
-            return clock.isRunning();
+        switch (caller()) {
+            case NONE -> {}
+            case GEM -> pollLikeGem();
+            case GHOST -> ghost.orElseThrow().sleepWhileThrottled();
+            case WAITING_CHECKS, WAIT, BLOCK -> askLikeClient();
         }
-        if (isGem()) {
-            pollLikeGem();
-        } else if (habit == Habit.NEW_WORKER_EACH_CHUNK) {
+        return clock.isRunning();
+    }
+
+    private void askLikeClient() {
+        isLoop = clock.now() - blockEnded < LOOP_GAP_SECONDS;
+        if (habit == Habit.NEW_WORKER_EACH_CHUNK) {
             workerId = UUID.randomUUID();
             askUntilAllowed();
             close();
+            permittedUntil = 0;
         } else if (clock.now() >= permittedUntil) {
             askUntilAllowed();
         }
-        return clock.isRunning();
+    }
+
+    /** Reports the end of the turn, if the worker writes in a block. */
+    void endChunk() {
+        if (caller() == Caller.BLOCK && !(isLoop && clock.now() < permittedUntil)) {
+            var _ = nodes.getFirst().get(checkPath + "?worker=" + workerId + "&done");
+            permittedUntil = 0;
+        }
+        blockEnded = clock.now();
     }
 
     /** Returns how often the gem would have raised {@code WaitedTooLong}. */
@@ -100,10 +129,10 @@ final class WorkerClient implements AutoCloseable {
 
     private String buildQuery(boolean isFirst) {
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
-        if (gate == Gate.TURNS) {
+        if (gate.takesTurns()) {
             query.add("worker=" + workerId);
         }
-        if (gate == Gate.TURNS || !isFirst) {
+        if (gate.takesTurns() || !isFirst) {
             query.add("wait=3s");
         }
         if (habit == Habit.LOW_PRIORITY) {

@@ -1,13 +1,21 @@
 /**
  * The benchmark {@code freno bench workers}: many workers ask a real node before each chunk, and a heartbeat shows the
- * true lag of a real replica. {@code Scenes} is the table of workloads, and {@code SceneRun} runs one of them.
+ * true lag of a real replica. {@code InsertScenes} and {@code Scenes} are the tables of workloads, {@code Gate} lists the
+ * ways to ask, and {@code SceneRun} runs one scene with one gate.
+ *
+ * <h2>Scenes that insert</h2>
+ *
+ * <p>The scenes {@code insert-…} write real rows of 1 kB, on the servers that {@code --server} names. The replica's link
+ * carries 2 MB a second, so the replica applies about 2,000 rows a second on any machine. In {@code insert-tables}, for
+ * example, each chunk takes about 20 ms, but has 5 rows for ten seconds and then 100. A rule that takes a chunk's
+ * duration for its cost then admits twenty times too much. In {@code insert-free-…}, the link has no limit.
+ *
+ * <h2>Scenes that update</h2>
  *
  * <p>A small machine cannot run 32 chunks at once, as a real primary does. So most chunks sleep, and are replicated as
  * statements: {@code update counters set n = n + 1 + sleep(0.02 * (select factor from slowness)) where id = 7}. The
  * primary runs such chunks side by side, and the replica applies one after the other. The replica has its own
  * {@code factor}: with 1 it applies 50 of these chunks a second, and with 0 it keeps up.
- *
- * <h2>The scenes</h2>
  *
  * <ul>
  *   <li>{@code 8}, {@code 32}, {@code 200}; {@code healthy}: that many workers of one app; 16 workers.
@@ -21,7 +29,7 @@
  *   <li>{@code gem}: 32 workers ask like the Ruby gem. With turns, the store names their app in {@code TurnApps}.
  *   <li>{@code ratio}; {@code ratio-healthy}: the scene {@code 8} with {@code --ratio 0.5}; two equal apps, one of them
  *       with that ratio.
- *   <li>{@code whole-seconds}: the metric {@code replication-lag}, with which all three gates work alike.
+ *   <li>{@code whole-seconds}: the metric {@code replication-lag}, with which plain checks and turns work alike.
  *   <li>{@code distant-32}, {@code distant-healthy}: the binary log arrives 0.6 s late.
  *   <li>{@code own-writes}: every 1.5 s, an application writes 0.6 s of the replica's work without asking.
  *   <li>{@code fair}; {@code 300-apps}: apps with 32 workers and with one; 300 apps with one worker each.

@@ -6,11 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -28,6 +32,7 @@ public final class SiteGenerator {
 
     private final Path checkout;
     private final Path target;
+    private final Set<String> generatedFiles = new HashSet<>();
 
     SiteGenerator(Path checkout, Path target) {
         this.checkout = checkout.normalize();
@@ -62,19 +67,21 @@ public final class SiteGenerator {
         rewriteAndCheckLinks(documents, moved.standIns());
 
         Files.createDirectories(target.resolve("above"));
+        writePages(documents, moved.standIns());
+        writeText(
+                "redirects.txt",
+                moved.redirectLines().stream().map(line -> line + "\n").collect(Collectors.joining()));
+        writeText("openapi.json", JsonMapper.shared().writeValueAsString(routes));
+        for (Path image : listFolder(checkout.resolve("docs/images"))) {
+            writeIfChanged(image.getFileName().toString(), Files.readAllBytes(image));
+        }
         for (String file : listOutputFiles()) {
-            if (file.endsWith(".html")) {
-                // Remove pages of an earlier run, whose source documents may have been renamed.
+            if (file.endsWith(".html") && !generatedFiles.contains(file)) {
+                // Remove a page of an earlier run, whose source document has been renamed.
                 Files.delete(target.resolve(file));
             }
         }
-        writePages(documents, moved.standIns());
-        Files.write(target.resolve("redirects.txt"), moved.redirectLines());
-        Files.writeString(target.resolve("openapi.json"), JsonMapper.shared().writeValueAsString(routes));
-        for (Path image : listFolder(checkout.resolve("docs/images"))) {
-            Files.write(target.resolve(image.getFileName()), Files.readAllBytes(image));
-        }
-        Files.writeString(target.resolve("files.txt"), String.join("\n", listOutputFiles()));
+        writeText("files.txt", String.join("\n", listOutputFiles()));
     }
 
     private void rewriteAndCheckLinks(Map<String, MarkdownDocument> documents, List<ManualPage> removedPages) {
@@ -127,11 +134,24 @@ public final class SiteGenerator {
                     html.renderPage(page, Objects.requireNonNull(documents.get(page.file()))),
                     "../");
         }
-        Files.writeString(target.resolve("search.json"), JsonMapper.shared().writeValueAsString(search));
+        writeText("search.json", JsonMapper.shared().writeValueAsString(search));
     }
 
     private void write(String name, String page, String node) throws IOException {
-        Files.writeString(target.resolve(name), page.replace("=\"" + ManualPage.NODE, "=\"" + node));
+        writeText(name, page.replace("=\"" + ManualPage.NODE, "=\"" + node));
+    }
+
+    private void writeText(String name, String text) throws IOException {
+        writeIfChanged(name, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** A newer file would make Maven rebuild the site's jar, and then recompile the server and all that depends on it. */
+    private void writeIfChanged(String name, byte[] content) throws IOException {
+        generatedFiles.add(name);
+        Path file = target.resolve(name);
+        if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
+            Files.write(file, content);
+        }
     }
 
     private static List<Path> listFolder(Path folder) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,19 @@ class SiteGeneratorTest {
     private String page(String name) throws IOException {
         new SiteGenerator(checkout, pages).write();
         return Files.readString(pages.resolve(name));
+    }
+
+    @Test
+    void secondRunRewritesOnlyChangedPagesAndRemovesObsoletePages() throws IOException {
+        // Each run rewrote all pages, so that each build recompiled the server.
+        new SiteGenerator(checkout, pages).write();
+        Path unchanged = Files.setLastModifiedTime(pages.resolve("security.html"), FileTime.fromMillis(0));
+        write("pages/renamed.html", "");
+        write("docs/http.md", "# HTTP\n\nA new sentence.\n");
+
+        assertThat(page("http.html")).contains("A new sentence.");
+        assertThat(Files.getLastModifiedTime(unchanged).toMillis()).isZero();
+        assertThat(pages.resolve("renamed.html")).doesNotExist();
     }
 
     @Test

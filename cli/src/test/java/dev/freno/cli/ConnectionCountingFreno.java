@@ -40,6 +40,7 @@ public final class ConnectionCountingFreno implements AutoCloseable {
     private final boolean firstHasNoLeader;
     private final AtomicInteger connections = new AtomicInteger();
     private final List<ReceivedCheck> questions = new CopyOnWriteArrayList<>();
+    private volatile boolean withholdsTurns;
 
     /** @param connection the sequence number of the TCP connection, starting at 1 */
     public record ReceivedCheck(int connection, String path) {
@@ -89,6 +90,11 @@ public final class ConnectionCountingFreno implements AutoCloseable {
         return questions;
     }
 
+    /** Makes every store behave like the store "crowded" from now on. */
+    void withholdTurns() {
+        withholdsTurns = true;
+    }
+
     public int connectionCount() {
         return connections.get();
     }
@@ -130,7 +136,8 @@ public final class ConnectionCountingFreno implements AutoCloseable {
         if (firstHasNoLeader && question.connection == 1) {
             return buildHttpResponse("404 Not Found", NO_LEADER);
         }
-        if (question.store().equals("crowded") && !question.worker().isEmpty()) {
+        if ((withholdsTurns || question.store().equals("crowded"))
+                && !question.worker().isEmpty()) {
             return buildHttpResponse("429 Too Many Requests", NO_TURN);
         }
         boolean isPlainCheckOfTurnStore =

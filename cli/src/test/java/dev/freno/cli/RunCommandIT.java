@@ -87,6 +87,35 @@ class RunCommandIT {
         }
     }
 
+    /** Regression: a running command sent only plain checks, so an import drove the lag far above the threshold. */
+    @Test
+    void runWithPauseHoldsTheCommandWithoutATurnAlthoughPlainChecksPass() throws Exception {
+        try (ConnectionCountingFreno crowded = ConnectionCountingFreno.keepingConnections();
+                FrenoProcess run = FrenoProcess.start(
+                        directory,
+                        "run",
+                        "--app=job",
+                        "--store=turns",
+                        "--server=" + crowded.url(),
+                        "--pause",
+                        "sh",
+                        "-c",
+                        JOB)) {
+            awaitTicks();
+            crowded.withholdTurns();
+            awaitHeld();
+            int checksBefore = crowded.receivedChecks().size();
+            Eventually.eventually(
+                    "further checks",
+                    NodeFixture.SOON,
+                    () -> crowded.receivedChecks().size() > checksBefore + 30);
+
+            assertThat(crowded.receivedChecks().stream().skip(checksBefore))
+                    .noneMatch(check -> check.worker().isEmpty());
+            assertThat(run.err()).doesNotContain("must wait");
+        }
+    }
+
     /** Otherwise the command would stay paused forever, and keep its locks. */
     @Test
     void killingFrenoRunEndsItsPausedCommand() throws Exception {

@@ -49,6 +49,10 @@ final class PausableProcess implements AutoCloseable {
     private final LongSupplier clock;
     private final PrintStream guardInput;
     private final BufferedReader guardOutput;
+
+    /** The child process and the descendants that earlier pauses have found. */
+    private final Set<ProcessHandle> pausedProcesses = new HashSet<>();
+
     private boolean isPaused;
     private boolean isTerminating;
     private long interruptedUntil;
@@ -60,6 +64,7 @@ final class PausableProcess implements AutoCloseable {
         this.interruptedUntil = clock.getAsLong();
         this.guardInput = new PrintStream(guard.getOutputStream(), true, StandardCharsets.US_ASCII);
         this.guardOutput = guard.inputReader(StandardCharsets.US_ASCII);
+        pausedProcesses.add(command.toHandle());
         guardInput.println(command.pid());
     }
 
@@ -105,9 +110,9 @@ final class PausableProcess implements AutoCloseable {
         return command.waitFor(limit);
     }
 
-    /** Returns the exit code of the finished child process: 128 plus the signal number if a signal killed it. */
-    int exitCode() {
-        return command.exitValue();
+    /** Waits for the child process, and returns its exit code: 128 plus the signal number if a signal killed it. */
+    int awaitExitCode() throws InterruptedException {
+        return command.waitFor();
     }
 
     synchronized boolean isPaused() {
@@ -120,17 +125,19 @@ final class PausableProcess implements AutoCloseable {
             return;
         }
         isPaused = true;
-        Set<Long> stopped = new HashSet<>();
-        for (Set<Long> others = livePids(); stopped.addAll(others); others = livePids()) {
-            sendSignal("STOP");
-        }
+        pausedProcesses.removeIf(process -> !process.isAlive());
+        // Stop the known processes first: the search for descendants reads all of /proc, and the child writes
+        // meanwhile.
+        do {
+            sendSignal("STOP", pausedProcesses);
+        } while (pausedProcesses.addAll(findLiveProcesses()));
     }
 
     /** Resumes the paused child process and its descendants with SIGCONT. */
     synchronized void resume() {
         if (isPaused) {
             isPaused = false;
-            sendSignal("CONT");
+            sendSignal("CONT", pausedProcesses);
         }
     }
 
@@ -145,14 +152,14 @@ final class PausableProcess implements AutoCloseable {
 
     /** Sends a terminating signal to the child process, resumes the child, and never pauses it again. */
     synchronized void terminate(String signal) {
-        sendSignal(signal);
+        sendSignal(signal, findLiveProcesses());
         isTerminating = true;
         resume();
     }
 
     /** Sends SIGINT to the child process, and resumes the child so that it can handle the signal. */
     synchronized void interrupt() {
-        sendSignal("INT");
+        sendSignal("INT", findLiveProcesses());
         resumeForCtrlC();
     }
 
@@ -162,16 +169,16 @@ final class PausableProcess implements AutoCloseable {
         resume();
     }
 
-    private Set<Long> livePids() {
+    private Set<ProcessHandle> findLiveProcesses() {
         return Stream.concat(Stream.of(command.toHandle()), command.descendants())
                 .filter(ProcessHandle::isAlive)
-                .map(ProcessHandle::pid)
                 .collect(Collectors.toSet());
     }
 
-    /** Sends a signal to the child process and its descendants, and blocks until the signal is sent. */
-    private void sendSignal(String signal) {
-        guardInput.println(signal + livePids().stream().map(pid -> " " + pid).collect(Collectors.joining()));
+    /** Sends a signal, and blocks until the signal is sent. */
+    private void sendSignal(String signal, Set<ProcessHandle> processes) {
+        guardInput.println(
+                signal + processes.stream().map(process -> " " + process.pid()).collect(Collectors.joining()));
         try {
             guardOutput.readLine();
         } catch (IOException e) {

@@ -26,8 +26,12 @@ import picocli.CommandLine.Parameters;
         })
 public final class RunCommand extends ThrottleWaitingCommand {
     private static final int CANNOT_RUN = 126;
-    private static final Duration INTERVAL = Duration.ofMillis(250);
-    private static final Duration PAUSED_CHECK_WAIT = Duration.ofSeconds(1);
+
+    /** A running command asks for its next turn at most 50 times a second. */
+    private static final long MIN_TURN_MILLIS = 20;
+
+    /** Also the time between two checks on a store that gives no turns. */
+    private static final long MAX_TURN_MILLIS = 100;
 
     @Option(
             names = "--for",
@@ -54,22 +58,34 @@ public final class RunCommand extends ThrottleWaitingCommand {
         }
         try (PausableProcess process = PausableProcess.start(command)) {
             forwardSignals(process);
-            while (!process.awaitExit(INTERVAL)) {
-                if (pause && sendPlainCheck(node) != EXIT_OK) {
-                    process.pause();
-                    endTurn(node);
-                    while (process.isPaused() && awaitPermission(node, worker, PAUSED_CHECK_WAIT) != EXIT_OK) {
-                        process.awaitExit(INTERVAL);
-                    }
-                    process.resume();
-                }
+            if (pause) {
+                runInTurns(process, node, worker);
             }
-            return process.exitCode();
+            return process.awaitExitCode();
         } catch (IOException e) {
             return failWithExitCode(CANNOT_RUN, String.valueOf(e.getMessage()));
         } finally {
             endTurn(node);
         }
+    }
+
+    /**
+     * Lets the command run only during its turns. The command keeps running during a request for the next turn, so it gets
+     * no signal while the node has a turn free.
+     */
+    private void runInTurns(PausableProcess process, NodeClient node, String worker) throws InterruptedException {
+        while (!process.awaitExit(turnLength())) {
+            if (!tryNextTurn(node, worker)) {
+                process.pause();
+                awaitTurnWhile(process::isPaused, node, worker);
+                process.resume();
+            }
+        }
+    }
+
+    private Duration turnLength() {
+        return Duration.ofMillis(
+                Math.clamp(turnReuseMillis().orElse(MAX_TURN_MILLIS), MIN_TURN_MILLIS, MAX_TURN_MILLIS));
     }
 
     /**

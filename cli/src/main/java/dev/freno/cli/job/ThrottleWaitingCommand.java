@@ -11,8 +11,10 @@ import dev.freno.server.responses.CheckResponse;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -25,7 +27,7 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     /** The first request is short, so that the user soon reads why the store refuses writes. */
-    private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
     /** Prevents a busy loop if a node answers {@code NO_TURN} without waiting. */
     private static final long NO_TURN_PAUSE_MILLIS = 50;
@@ -53,8 +55,36 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     /** The worker whose turn this command has received and not ended; otherwise null. */
     private @Nullable String turnHolder;
 
+    private OptionalLong turnReuseMillis = OptionalLong.empty();
+
+    /** Returns for how long the last permission may be used without a further check; empty if it was no turn. */
+    final OptionalLong turnReuseMillis() {
+        return turnReuseMillis;
+    }
+
+    /**
+     * Ends the worker's turn, and takes the next one if it is free at once. A refusal prints nothing, because most
+     * refusals of a paced job last only for a moment.
+     */
+    final boolean tryNextTurn(NodeClient node, String worker) {
+        try {
+            NodeResponse answer = job.sendRequest(node, "/check", worker, Duration.ZERO);
+            recordTurn(answer, worker);
+            return answer.isOk();
+        } catch (NoAnswerException e) {
+            return false;
+        }
+    }
+
+    private void recordTurn(NodeResponse answer, @Nullable String worker) {
+        boolean isTurn = answer.isOk() && answer.fields().hasField("TurnReuseMillis");
+        turnHolder = isTurn ? worker : null;
+        turnReuseMillis =
+                isTurn ? OptionalLong.of((long) answer.fields().getNumber("TurnReuseMillis", 0)) : OptionalLong.empty();
+    }
+
     /** Sends a check that neither waits nor takes a turn, and returns the exit code that corresponds to the answer. */
-    final int sendPlainCheck(NodeClient node) {
+    private int sendPlainCheck(NodeClient node) {
         return sendCheck(node, null, Duration.ZERO);
     }
 
@@ -68,6 +98,7 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     private int sendCheck(NodeClient node, @Nullable String worker, Duration wait) {
         try {
             NodeResponse answer = job.sendRequest(node, "/check", worker, wait);
+            recordTurn(answer, worker);
             CheckResponse check = CheckResponse.fromJson(answer.fields());
             String reason = DisplayFormat.nullToEmpty(check.reason());
             if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
@@ -81,9 +112,6 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
             lacksTurn = reason.equals("NO_TURN");
             if (lacksTurn) {
                 return EXIT_FAILED;
-            }
-            if (answer.isOk() && answer.fields().hasField("TurnReuseMillis")) {
-                turnHolder = worker;
             }
             printIfReasonChanged(
                     answer.isOk() ? "" : reason + check.message(),
@@ -115,24 +143,37 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
             return sendPlainCheck(node);
         }
         long end = System.nanoTime() + (limit == null ? Long.MAX_VALUE / 2 : limit.toNanos());
-        int outcome = sendCheck(node, worker, limit != null && limit.compareTo(FIRST_WAIT) < 0 ? limit : FIRST_WAIT);
+        int outcome = sendCheck(node, worker, limit != null && limit.compareTo(SHORT_WAIT) < 0 ? limit : SHORT_WAIT);
         while (outcome != EXIT_OK && !isPermanentFailure) {
-            long sentNanos = System.nanoTime();
-            if (end - sentNanos <= 0) {
+            long leftNanos = end - System.nanoTime();
+            if (leftNanos <= 0) {
                 // The lack of a turn alone must not fail the job.
                 return lacksTurn ? sendPlainCheck(node) : outcome;
             }
-            Duration wait = Duration.ofNanos(Math.min(end - sentNanos, MAX_WAIT.toNanos()));
-            outcome = sendCheck(node, worker, wait);
-            if (outcome != EXIT_OK && System.nanoTime() - sentNanos < wait.toNanos()) {
-                // The request returned early, or no node answered. Pause for a random time, so that jobs do not retry
-                // together.
-                long pause = lacksTurn
-                        ? NO_TURN_PAUSE_MILLIS
-                        : ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, 2 * LEAST_PAUSE_MILLIS);
-                long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-                TimeUnit.MILLISECONDS.sleep(Math.clamp(left, 0, pause));
+            outcome = requestTurn(node, worker, Duration.ofNanos(Math.min(leftNanos, MAX_WAIT.toNanos())));
+        }
+        return outcome;
+    }
+
+    /** Asks for a turn until the worker may write. Tests about once a second whether the turn is still needed. */
+    final void awaitTurnWhile(BooleanSupplier isNeeded, NodeClient node, String worker) throws InterruptedException {
+        while (isNeeded.getAsBoolean()) {
+            if (requestTurn(node, worker, SHORT_WAIT) == EXIT_OK) {
+                return;
             }
+        }
+    }
+
+    /** Sends one request for a turn. After an early refusal, pauses for a random time, so that jobs do not retry together. */
+    private int requestTurn(NodeClient node, String worker, Duration wait) throws InterruptedException {
+        long endNanos = System.nanoTime() + wait.toNanos();
+        int outcome = sendCheck(node, worker, wait);
+        if (outcome != EXIT_OK) {
+            long pauseMillis = lacksTurn
+                    ? NO_TURN_PAUSE_MILLIS
+                    : ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, 2 * LEAST_PAUSE_MILLIS);
+            TimeUnit.NANOSECONDS.sleep(
+                    Math.min(endNanos - System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(pauseMillis)));
         }
         return outcome;
     }

@@ -40,7 +40,7 @@ class PausableProcessTest {
             process.pause();
 
             assertThat(process.awaitExit(Eventually.DEFAULT_TIMEOUT)).isTrue();
-            assertThat(process.exitCode()).as("ended by SIGTERM").isEqualTo(128 + 15);
+            assertThat(process.awaitExitCode()).as("ended by SIGTERM").isEqualTo(128 + 15);
         }
     }
 

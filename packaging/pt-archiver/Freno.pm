@@ -5,7 +5,8 @@ package Freno;
 #   FRENO_URL=http://freno.example.com:9777 FRENO_STORE=main1 \
 #   PERL5LIB=/directory/of/this/file pt-archiver --source h=…,D=…,t=…,m=Freno …
 #
-# FRENO_URL            where freno answers, by default http://localhost:9777; separate the nodes of a group with commas
+# FRENO_URL            where freno answers, by default http://localhost:9777; separate the nodes of a group with commas.
+#                      With "off", the tool writes without asking, as in tests
 # FRENO_STORE          the store that is written to; if there are several, separated with commas, all must accept writes
 # FRENO_APP            the name to ask with, by default pt-archiver
 # FRENO_TOKEN          the token, if freno wants a login
@@ -16,6 +17,7 @@ package Freno;
 
 use strict;
 use warnings;
+use feature 'state';
 
 use DBI ();
 use HTTP::Tiny;
@@ -51,14 +53,16 @@ sub for_app {
         next if m{^([^/]+/)?[^/]+$};
         die "freno: a store has a name such as main1 or postgresql/orders: '$_'\n";
     }
+    my $is_off = ( $ENV{FRENO_URL} // '' ) =~ /\A\s*off\s*\z/;
     for (@nodes) {
-        next if m{^https?://[^/]};
+        next if $is_off || m{^https?://[^/]};
         die "FRENO_URL has no address such as http://freno.example.com:9777: '" . s/.*@//r . "'\n";
     }
     my $token   = ( $ENV{FRENO_TOKEN} || '' ) =~ s/\s+//gr;
     my %headers = $token ? ( Authorization => "Bearer $token" ) : ();
     return bless {
         app    => $app,
+        is_off => $is_off,
         nodes  => [ map { s{/+$}{}r } @nodes ],
         stores => [ sort @stores ],               # tools that took turns in different orders could block each other
         http   => HTTP::Tiny->new(
@@ -241,6 +245,10 @@ sub _check_path {
 # With a wait, asks for a turn. A question that is wrong from the start ends the tool; later on it can be fixed.
 sub _ask {
     my ( $self, $store, $wait ) = @_;
+    if ( $self->{is_off} ) {
+        _print_once("FRENO_URL is off, so $self->{app} writes to $store without asking");
+        return { status => 200 };
+    }
     my @query = $wait ? ( "worker=$PROCESS_TOKEN-$$", sprintf 'wait=%dms', ceil( 1000 * $wait ) ) : ();
     push @query, 'p=low' if ( $ENV{FRENO_PRIORITY} || '' ) eq 'low';
     my $answer = $self->_get( $self->_check_path($store) . ( @query ? '?' . join '&', @query : '' ), $wait );
@@ -303,6 +311,14 @@ sub _tell {
     return if $reason eq $self->{told};
     $self->{told} = $reason;
     print STDERR $refusal ? $self->_sentence($refusal) : "freno: $self->{app} resumes on @{ $self->{stores} }\n";
+    return;
+}
+
+# pt-archiver can load the plugin twice, for its source and for its destination.
+sub _print_once {
+    my ($line) = @_;
+    state %is_printed;
+    print STDERR "freno: $line\n" unless $is_printed{$line}++;
     return;
 }
 

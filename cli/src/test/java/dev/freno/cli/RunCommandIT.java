@@ -6,11 +6,14 @@ import dev.freno.lab.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how signals affect {@code freno run}, {@code wait} and {@code watch}, and the child process of {@code run}. */
 @ExtendWith(LogsOnFailure.class)
@@ -142,6 +145,23 @@ class RunCommandIT {
         try (FrenoProcess run = start("run", "sh", "-c", "echo done -s; exit 7")) {
             assertThat(run.awaitExit()).isEqualTo(7);
             assertThat(run.out()).isEqualTo("done -s\n");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        wait -a job -s main1                | 0 | freno: FRENO_URL is off, so job writes to main1 without asking
+        run -a job -s main1 --pause false   | 1 | freno: FRENO_URL is off, so job writes to main1 without asking
+        check -a job -s main1               | 2 | FRENO_URL is off, but this command needs a node
+        wait -a job -s nosuch --server NODE | 1 | there is no such store
+        """)
+    void frenoUrlOffLetsJobsWriteUnlessAFlagNamesANode(String arguments, int exitCode, String message) {
+        try (FrenoProcess command = FrenoProcess.start(
+                List.of("/usr/bin/env", "FRENO_URL=off"),
+                directory,
+                arguments.replace("NODE", node.url()).split(" "))) {
+            assertThat(command.awaitExit()).isEqualTo(exitCode);
+            assertThat(command.err()).containsOnlyOnce(message);
         }
     }
 

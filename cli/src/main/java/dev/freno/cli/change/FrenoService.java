@@ -1,6 +1,7 @@
 package dev.freno.cli.change;
 
 import dev.freno.cli.command.FrenoCommand;
+import dev.freno.cli.request.ConnectionFlags;
 import dev.freno.client.Freno;
 import dev.freno.core.rules.AppName;
 import java.util.Map;
@@ -43,7 +44,8 @@ record FrenoService(Freno client, String address, String app, String store) {
 
     /** Returns a note for a job without {@code --freno} if {@code FRENO_URL} is set, which the other commands follow. */
     static Optional<String> noteUnaskedService(Map<String, String> environment) {
-        return environment.getOrDefault("FRENO_URL", "").isBlank()
+        String url = environment.getOrDefault("FRENO_URL", "");
+        return url.isBlank() || ConnectionFlags.isOff(url)
                 ? Optional.empty()
                 : Optional.of(
                         "Note: FRENO_URL is set, but this job does not ask that service, whose throttles and pauses"

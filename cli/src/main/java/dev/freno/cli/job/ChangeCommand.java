@@ -11,6 +11,7 @@ import dev.freno.cli.log.LogLevels;
 import dev.freno.cli.login.DatabaseFlags;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.ReplicaFlag;
+import dev.freno.cli.request.ConnectionFlags;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.terminal.WindowSize;
 import java.io.IOException;
@@ -327,6 +328,10 @@ public final class ChangeCommand extends FrenoCommand {
                     + (service == null
                             ? ": only with --freno, the address of the service to ask"
                             : ": not with --freno, whose configuration decides that"));
+        }
+        if (ConnectionFlags.isOff(service)) {
+            throw new IllegalArgumentException(
+                    "--freno cannot be off. To run without a service, leave out --freno and --store: the job then watches the replicas itself");
         }
         if (service != null && store == null) {
             throw new IllegalArgumentException("--store is missing: which store does the job write to?");

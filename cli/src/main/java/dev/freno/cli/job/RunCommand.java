@@ -56,16 +56,30 @@ public final class RunCommand extends ThrottleWaitingCommand {
         if (outcome != EXIT_OK) {
             return outcome;
         }
+        try {
+            return runCommand(pause ? process -> runInTurns(process, node, worker) : _ -> {});
+        } finally {
+            endTurn(node);
+        }
+    }
+
+    @Override
+    protected int runWithoutNode() throws InterruptedException {
+        warnOfWritingWithoutNode();
+        return runCommand(_ -> {});
+    }
+
+    private interface Pacer {
+        void pace(PausableProcess process) throws InterruptedException;
+    }
+
+    private int runCommand(Pacer pacer) throws InterruptedException {
         try (PausableProcess process = PausableProcess.start(command)) {
             forwardSignals(process);
-            if (pause) {
-                runInTurns(process, node, worker);
-            }
+            pacer.pace(process);
             return process.awaitExitCode();
         } catch (IOException e) {
             return failWithExitCode(CANNOT_RUN, String.valueOf(e.getMessage()));
-        } finally {
-            endTurn(node);
         }
     }
 

@@ -57,6 +57,10 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
 
     private OptionalLong turnReuseMillis = OptionalLong.empty();
 
+    final void warnOfWritingWithoutNode() {
+        printToStderr("freno: FRENO_URL is off, so " + job.app() + " writes to " + job.store() + " without asking");
+    }
+
     /** Returns for how long the last permission may be used without a further check; empty if it was no turn. */
     final OptionalLong turnReuseMillis() {
         return turnReuseMillis;

@@ -29,4 +29,10 @@ public final class WaitCommand extends ThrottleWaitingCommand {
     protected int run(NodeClient node) throws InterruptedException {
         return awaitPermission(node, WorkerIds.ofCallingProcess(), limit);
     }
+
+    @Override
+    protected int runWithoutNode() {
+        warnOfWritingWithoutNode();
+        return EXIT_OK;
+    }
 }

@@ -33,6 +33,14 @@ public final class CheckFlags {
 
     private @Nullable StoreArgument resolvedStore;
 
+    public String app() {
+        return app;
+    }
+
+    public String store() {
+        return store;
+    }
+
     /**
      * Sends the request for the app and the store of the command line, such as {@code /check/archiver/mysql/main1}.
      *

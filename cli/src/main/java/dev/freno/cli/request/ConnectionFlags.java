@@ -110,6 +110,16 @@ public final class ConnectionFlags {
                 + url.getRawPath().replaceFirst("/+$", "");
     }
 
+    /** Whether this value of {@code FRENO_URL} lets jobs write without a node. An empty value does not. */
+    public static boolean isOff(@Nullable String url) {
+        return url != null && url.strip().equals("off");
+    }
+
+    /** Whether {@code FRENO_URL} is off, and no flag names a node instead. */
+    boolean isSwitchedOff() {
+        return server == null && config == null && isOff(System.getenv(SERVER));
+    }
+
     private NodeClient createClient() {
         String environment = config == null ? System.getenv(SERVER) : null;
         boolean isSet = environment != null && !environment.isBlank();

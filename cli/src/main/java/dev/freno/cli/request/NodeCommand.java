@@ -38,7 +38,7 @@ public abstract class NodeCommand extends FrenoCommand {
     @Override
     protected final int run() throws IOException, InterruptedException {
         try {
-            return run(server.createClient(spec.commandLine()));
+            return server.isSwitchedOff() ? runWithoutNode() : run(server.createClient(spec.commandLine()));
         } catch (NoAnswerException e) {
             return failWithExitCode(EXIT_NO_ANSWER, e.getMessage() + adviceIfUnreachable());
         } catch (RefusedException e) {
@@ -49,6 +49,13 @@ public abstract class NodeCommand extends FrenoCommand {
     }
 
     protected abstract int run(NodeClient node) throws IOException, InterruptedException;
+
+    /** Runs the command if {@code FRENO_URL} is off. */
+    protected int runWithoutNode() throws InterruptedException {
+        return failWithExitCode(
+                EXIT_USAGE,
+                "FRENO_URL is off, but this command needs a node: name one with --server, or unset FRENO_URL");
+    }
 
     /** Returns the advice that is appended to the error "no freno node answers". */
     protected String adviceIfUnreachable() {

@@ -39,6 +39,7 @@ class FrenoServiceTest {
     @Test
     void noteOnAnUnaskedServiceNamesTheFlagButNoPassword() {
         assertThat(FrenoService.noteUnaskedService(Map.of("FRENO_URL", ""))).isEmpty();
+        assertThat(FrenoService.noteUnaskedService(Map.of("FRENO_URL", "off"))).isEmpty();
         assertThat(FrenoService.noteUnaskedService(Map.of("FRENO_URL", "http://job:secret@127.0.0.1"))
                         .orElseThrow())
                 .contains("--freno")

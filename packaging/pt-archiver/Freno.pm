@@ -38,6 +38,9 @@ use constant SECONDS_TO_END_TURN  => 0.5;
 # Prevents a busy loop if a node answers NO_TURN without waiting.
 use constant SECONDS_BETWEEN_TURN_REQUESTS => 0.05;
 
+# A shorter wait for a turn is normal, and prints nothing.
+use constant SECONDS_TO_WARN_OF_NO_TURN => 30;
+
 # Process ids repeat across hosts and containers.
 my $PROCESS_TOKEN = sprintf '%08x%08x', rand 2**32, time;
 
@@ -159,6 +162,7 @@ sub wait_for_permission {
     delete $self->{turns}{ $self->{stores}[0] };
     $self->end_turns;
     my $is_first = 1;
+    my $lacks_turn_since;
     while (1) {
         my $asked = _now();
         my $wait  = min( SECONDS_PER_QUESTION, $end - $asked );
@@ -167,7 +171,15 @@ sub wait_for_permission {
         my $refusal = $wait > 0 ? $self->_take_turns($wait) : $self->refusal;
         last unless $refusal;
         my $lacks_turn = ( $refusal->{Reason} || '' ) eq 'NO_TURN';
-        $self->end_turns unless $lacks_turn;
+        if ($lacks_turn) {
+            $lacks_turn_since //= $asked;
+            _print_once(
+                "$self->{app} has had no turn on $refusal->{store} for " . SECONDS_TO_WARN_OF_NO_TURN . ' seconds' )
+              if _now() - $lacks_turn_since >= SECONDS_TO_WARN_OF_NO_TURN;
+        }
+        else {
+            $self->end_turns;
+        }
         if ( $wait <= 0 ) {
             $self->_tell($refusal);
             die "freno: $self->{app} gives up after $ENV{FRENO_LONGEST_WAIT} s\n";

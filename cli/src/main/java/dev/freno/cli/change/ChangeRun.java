@@ -272,6 +272,9 @@ public final class ChangeRun {
                     !output.isQuiet(),
                     log.hasProgressLine());
             connectStopSwitch(run);
+            if (node == null) {
+                timer.warnOfMissingTurn(run.waits(), app, store);
+            }
             if (dryRunRows != null) {
                 dryRunJobs(run);
                 return;

@@ -3,6 +3,7 @@ package dev.freno.cli.change;
 import dev.freno.client.NotPermittedException;
 import dev.freno.client.Throttler;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeoutException;
  * chores on its idle connection, so no other thread ever needs that connection. Each method throws an {@link
  * InterruptedException} if the run is stopped before or during the wait.
  *
- * <p>Only the job's thread may use this class.
+ * <p>Only the job's thread may wait.
  */
 final class JobWaits {
     private static final long SLICE_NANOS = Duration.ofMillis(50).toNanos();
@@ -31,6 +32,7 @@ final class JobWaits {
     private final StopSwitch stop;
     private Chores chores = new Chores() {};
     private long leftOfSliceNanos = SLICE_NANOS;
+    private volatile OptionalLong permissionRequestedNanos = OptionalLong.empty();
 
     JobWaits(StopSwitch stop) {
         this.stop = stop;
@@ -54,6 +56,7 @@ final class JobWaits {
     void awaitPermission(Throttler throttler, Duration lastChunkTime) throws InterruptedException {
         beginWait();
         CompletableFuture<Void> permission = throttler.permissionForCurrentThread(lastChunkTime);
+        permissionRequestedNanos = OptionalLong.of(System.nanoTime());
         try {
             awaitInSlices(permission, FOREVER);
             permission.get();
@@ -64,7 +67,15 @@ final class JobWaits {
             throw failed.getCause() instanceof NotPermittedException refused
                     ? refused
                     : new IllegalStateException("a defect of freno's client", failed);
+        } finally {
+            permissionRequestedNanos = OptionalLong.empty();
         }
+    }
+
+    /** Returns for how long the job has been waiting for permission; zero if it is not waiting. Thread-safe. */
+    Duration currentPermissionWait() {
+        long nowNanos = System.nanoTime();
+        return Duration.ofNanos(nowNanos - permissionRequestedNanos.orElse(nowNanos));
     }
 
     private void beginWait() throws InterruptedException {

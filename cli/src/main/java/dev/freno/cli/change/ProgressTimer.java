@@ -3,6 +3,8 @@ package dev.freno.cli.change;
 import dev.freno.cli.change.status.ProgressPrinter;
 import dev.freno.cli.change.status.RunTracker;
 import dev.freno.cli.change.status.WaitReasons;
+import dev.freno.cli.request.CheckFlags;
+import dev.freno.cli.request.NoTurnWarning;
 import dev.freno.client.Answer;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.MetricReading;
@@ -102,6 +104,16 @@ final class ProgressTimer implements AutoCloseable {
         scheduleRepeating(CHECK_WHILE_HELD, () -> {
             if (tracker.status().refusalLasting(LONG_HOLD) != null) {
                 view.printLineOnce(line);
+            }
+        });
+    }
+
+    /** Reports a long wait for a turn. That wait has no refusal which the progress line could show. */
+    void warnOfMissingTurn(JobWaits waits, String app, String store) {
+        scheduleRepeating(CHECK_WHILE_HELD, () -> {
+            if (tracker.status().refusal() == null
+                    && waits.currentPermissionWait().compareTo(NoTurnWarning.DELAY) >= 0) {
+                view.printLineOnce(NoTurnWarning.formatLine(app, CheckFlags.displayName(store)));
             }
         });
     }

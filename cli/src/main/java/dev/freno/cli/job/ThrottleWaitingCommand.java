@@ -1,6 +1,7 @@
 package dev.freno.cli.job;
 
 import dev.freno.cli.request.CheckFlags;
+import dev.freno.cli.request.NoTurnWarning;
 import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.request.NodeClient.NodeResponse;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Mixin;
 
 /**
  * The base of {@code freno wait} and {@code freno run}, which block until a check returns HTTP 200. The reason for
- * waiting is printed whenever it changes. Waiting for a turn is normal, and prints nothing.
+ * waiting is printed whenever it changes. Waiting for a turn is normal, and prints only the {@link NoTurnWarning}.
  */
 abstract class ThrottleWaitingCommand extends NodeCommand {
     /** The longest {@code wait} parameter of a single long-polling check. */
@@ -38,6 +39,7 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     @Mixin
     private CheckFlags job = new CheckFlags();
 
+    private final NoTurnWarning noTurnWarning = new NoTurnWarning();
     private String lastReason = "";
 
     /**
@@ -81,6 +83,9 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     }
 
     private void recordTurn(NodeResponse answer, @Nullable String worker) {
+        if (answer.isOk()) {
+            noTurnWarning.recordPermission();
+        }
         boolean isTurn = answer.isOk() && answer.fields().hasField("TurnReuseMillis");
         turnHolder = isTurn ? worker : null;
         turnReuseMillis =
@@ -100,6 +105,7 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     }
 
     private int sendCheck(NodeClient node, @Nullable String worker, Duration wait) {
+        long sentNanos = System.nanoTime();
         try {
             NodeResponse answer = job.sendRequest(node, "/check", worker, wait);
             recordTurn(answer, worker);
@@ -115,6 +121,9 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
             isPermanentFailure = isWrong && !wasCheckAccepted;
             lacksTurn = reason.equals("NO_TURN");
             if (lacksTurn) {
+                if (noTurnWarning.recordNoTurn(sentNanos, System.nanoTime())) {
+                    printToStderr(NoTurnWarning.formatLine(job.app(), job.store()));
+                }
                 return EXIT_FAILED;
             }
             printIfReasonChanged(

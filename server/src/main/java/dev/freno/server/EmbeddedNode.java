@@ -30,7 +30,7 @@ public final class EmbeddedNode implements AutoCloseable {
     private static final Duration STANDBY = Duration.ofSeconds(1);
 
     private final ShutdownSequence shutdown = new ShutdownSequence();
-    private final ThrottlerComponents core;
+    private final ThrottlerComponents throttler;
     private final InProcessCheckApi checks;
 
     private EmbeddedNode(EventPublisher events) {
@@ -39,7 +39,7 @@ public final class EmbeddedNode implements AutoCloseable {
         Vertx vertx = FrenoServer.createVertx(1, moments, shutdown);
         EmbeddedSingleNodeGroup group = new EmbeddedSingleNodeGroup();
         NodeGroupEventDispatcher groupToStores = new NodeGroupEventDispatcher(events, moments);
-        core = ThrottlerComponents.createComponents(
+        throttler = ThrottlerComponents.createComponents(
                 new ThrottlerComponents.NodeDependencies(
                         vertx,
                         group,
@@ -51,7 +51,8 @@ public final class EmbeddedNode implements AutoCloseable {
                         events,
                         moments),
                 shutdown);
-        checks = new InProcessCheckApi(core.checker(), shutdown.add("waiting checks", new TurnChecks(core.checker())));
+        checks = new InProcessCheckApi(
+                throttler.checker(), shutdown.add("waiting checks", new TurnChecks(throttler.checker())));
         groupToStores.leadershipChanged(true);
     }
 
@@ -64,8 +65,8 @@ public final class EmbeddedNode implements AutoCloseable {
     public static EmbeddedNode start(List<StoreConfig> stores, EventPublisher events) {
         EmbeddedNode node = new EmbeddedNode(events);
         try {
-            node.core.running().start(stores);
-            node.core.inventory().start();
+            node.throttler.running().start(stores);
+            node.throttler.inventory().start();
             return node;
         } catch (RuntimeException | Error e) {
             node.close();
@@ -80,17 +81,17 @@ public final class EmbeddedNode implements AutoCloseable {
 
     /** Returns the current report on one of this node's stores. */
     public StoreReport storeReport(StoreKey store) {
-        return Objects.requireNonNull(core.running().report(store), () -> "no store " + store);
+        return Objects.requireNonNull(throttler.running().report(store), () -> "no store " + store);
     }
 
     /** Returns what a store's discovery by replication has last found; null before its first result. */
     public @Nullable ReplicationFindings findings(StoreKey store) {
-        return core.running().findings(store);
+        return throttler.running().findings(store);
     }
 
     /** Returns the last replication status of one of a store's servers; null if the store has not probed it. */
     public @Nullable ServerStatus replicationStatus(StoreKey store, InstanceKey server) {
-        return core.running().activeStores().stream()
+        return throttler.running().activeStores().stream()
                 .filter(running -> running.key().equals(store))
                 .findFirst()
                 .map(running -> running.replicationStatusOf(server))

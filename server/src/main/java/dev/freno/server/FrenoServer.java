@@ -126,7 +126,7 @@ public final class FrenoServer implements AutoCloseable {
         // Create the stores, their host discovery and their probes.
         IdleStoreSettings dormant = dormancy.withShareDomainEnabled(isShareDomainEnabled(config));
         dormant.warnIfSettingHasNoEffect(config);
-        ThrottlerComponents core = ThrottlerComponents.createComponents(
+        ThrottlerComponents throttler = ThrottlerComponents.createComponents(
                 new ThrottlerComponents.NodeDependencies(
                         vertx,
                         group,
@@ -138,8 +138,8 @@ public final class FrenoServer implements AutoCloseable {
                         events,
                         moments),
                 shutdown);
-        NodeCounters counters = core.counters();
-        RunningStores running = core.running();
+        NodeCounters counters = throttler.counters();
+        RunningStores running = throttler.running();
         runningStores = running;
 
         // Create the HTTP API on top of the stores, and let the features add their routes and metrics.
@@ -150,8 +150,8 @@ public final class FrenoServer implements AutoCloseable {
                 config,
                 access,
                 NodeAddresses.hostName(),
-                core.checker(),
-                core.stores(),
+                throttler.checker(),
+                throttler.stores(),
                 group,
                 counters,
                 store -> {
@@ -170,7 +170,7 @@ public final class FrenoServer implements AutoCloseable {
                 http,
                 vertx,
                 running::activeStores,
-                core.inventory()::replicationDiscoveries,
+                throttler.inventory()::replicationDiscoveries,
                 events,
                 features::addMetrics,
                 Features.ALL);
@@ -185,15 +185,17 @@ public final class FrenoServer implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }
-        core.inventory().start();
+        throttler.inventory().start();
         features.start();
-        var _ = core.background()
+        var _ = throttler
+                .background()
                 .scheduleWithFixedDelay(
                         events::logSuppressedEvents,
                         EVENTS_TICK.toMillis(),
                         EVENTS_TICK.toMillis(),
                         TimeUnit.MILLISECONDS);
-        var _ = core.background()
+        var _ = throttler
+                .background()
                 .scheduleWithFixedDelay(
                         certificates::checkExpiry,
                         0,

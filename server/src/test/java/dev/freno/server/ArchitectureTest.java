@@ -130,7 +130,7 @@ class ArchitectureTest {
 
     /** A feature can therefore be removed by deleting its package and its line in {@code Features}. */
     @Test
-    void corePackagesDoNotDependOnFeatures() {
+    void basePackagesDoNotDependOnFeatures() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(ROOT, FEATURES + "..")

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigKeys {
     /**
-     * The configuration keys of the core, one per line: name, type, default value, marks and description. The marks
+     * The configuration keys that belong to no feature, one per line: name, type, default value, marks and description. The marks
      * are:
      *
      * <ul>
@@ -36,7 +36,7 @@ public final class ConfigKeys {
      *   <li>{@code rare}: few configurations need this key, so the manual lists it apart from the others.
      * </ul>
      */
-    private static final List<KeyTable> CORE_TABLES = List.of(
+    private static final List<KeyTable> BASE_TABLES = List.of(
             parseTable("node", "", """
                 ListenPort | integer, 0–65535 | 8087 | original | TCP port of the HTTP API. With 0, the operating system picks a free port; use 0 only for a node without a group
                 ListenHost | string | "" | protects | address on which the HTTP API listens; empty for all interfaces
@@ -184,7 +184,7 @@ public final class ConfigKeys {
                 """));
 
     /** The catalog of the server's own configuration keys, without the keys that optional features add. */
-    static final ConfigKeys CORE = new ConfigKeys(List.of());
+    static final ConfigKeys BASE = new ConfigKeys(List.of());
 
     private final List<KeyTable> tables;
     private final Map<String, KeyDescription> byName;
@@ -226,7 +226,7 @@ public final class ConfigKeys {
 
     public ConfigKeys(Collection<FeatureConfigReader> features) {
         Map<String, KeyTable> all = new LinkedHashMap<>();
-        CORE_TABLES.forEach(table -> all.put(table.name(), table));
+        BASE_TABLES.forEach(table -> all.put(table.name(), table));
         for (FeatureConfigReader feature : features) {
             feature.keyDescriptions().forEach((name, lines) -> {
                 String[] own = name.split(" ", 2);

@@ -88,7 +88,7 @@ public final class ConfigLoader {
      * @throws IllegalArgumentException listing all errors in the text
      */
     public static List<StoreConfig> parseStores(String text, Map<String, String> variables, ConfigPlugins plugins) {
-        ConfigReadContext context = new ConfigReadContext(variables, null, ConfigKeys.CORE);
+        ConfigReadContext context = new ConfigReadContext(variables, null, ConfigKeys.BASE);
         String name = "stores";
         try {
             ConfigValue stores =
@@ -115,14 +115,14 @@ public final class ConfigLoader {
      * the configuration are ignored.
      */
     public static @Nullable Path findAccessFile(ConfigSources from, Map<String, String> environment) {
-        ConfigReadContext context = new ConfigReadContext(environment, null, ConfigKeys.CORE);
+        ConfigReadContext context = new ConfigReadContext(environment, null, ConfigKeys.BASE);
         return ConfigSection.root(readConfigFiles(from, context), "", context)
                 .readConfigRelativePath(AccessSettings.ACCESS_FILE_KEY);
     }
 
     /** Returns the logins of a configuration and its {@code AccessFile}, ignoring all errors in these files. */
     public static AccessSettings loadAccessSettings(ConfigSources from, Map<String, String> environment) {
-        ConfigReadContext context = new ConfigReadContext(environment, null, ConfigKeys.CORE);
+        ConfigReadContext context = new ConfigReadContext(environment, null, ConfigKeys.BASE);
         List<ConfigValue> sources = readConfigFiles(from, context);
         addAccessFile(sources, context);
         return AccessSettings.read(ConfigSection.root(sources, "", context));
@@ -133,7 +133,7 @@ public final class ConfigLoader {
      * unreadable.
      */
     public static LocalNodeSettings loadLocalSettings(ConfigSources from, Map<String, String> environment) {
-        ConfigReadContext context = new ConfigReadContext(environment, from.stateDirectory(), ConfigKeys.CORE);
+        ConfigReadContext context = new ConfigReadContext(environment, from.stateDirectory(), ConfigKeys.BASE);
         List<ConfigValue> sources = readConfigFiles(from, context);
         String name = sources.isEmpty() ? "" : sources.getLast().place().source();
         List<ConfigProblem> unreadable = context.problems();

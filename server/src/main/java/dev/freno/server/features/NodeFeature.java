@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * method does nothing by default. A RuntimeException from {@link #onEvent}, {@link #onReload}, {@link #addMetrics},
  * {@link #stop} or {@link #close} is logged and does not affect the other features.
  *
- * <p>Features do not import each other. They communicate only through the server's core, by publishing events and
+ * <p>Features do not import each other. They communicate only through the base packages, by publishing events and
  * metrics and by adding notes to a store's status report.
  */
 public interface NodeFeature extends AutoCloseable {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * explains how labels that a key omits are aggregated.
  */
 final class MetricCatalog {
-    private static final String CORE_DEFINITIONS = """
+    private static final String BASE_DEFINITIONS = """
             freno_checks_total | app, store, outcome | | Checks answered, for at most %d apps and %d pairs of app and \
             store. The outcome is allowed, refused, or failed (status 500). Checks that freno runs itself \
             to monitor each store's health are counted under the app `freno`.
@@ -116,12 +116,12 @@ final class MetricCatalog {
     private final Map<String, MetricDefinition> byName;
 
     /**
-     * Builds the catalog of exported metrics from the definitions of the server's core and of its features.
+     * Builds the catalog of exported metrics from the definitions of the server's base packages and of its features.
      *
      * @param featureDefinitions the catalog lines that the features contribute
      */
     MetricCatalog(List<String> featureDefinitions) {
-        metrics = Stream.concat(Stream.of(CORE_DEFINITIONS), featureDefinitions.stream())
+        metrics = Stream.concat(Stream.of(BASE_DEFINITIONS), featureDefinitions.stream())
                 .flatMap(String::lines)
                 .map(line -> line.split(" *\\| *", -1))
                 .map(cell -> new MetricDefinition(

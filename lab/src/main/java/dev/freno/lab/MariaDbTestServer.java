@@ -66,6 +66,15 @@ public final class MariaDbTestServer extends DatabaseServer {
         return MariaDbInstallation.jdbcUrl(address(), connectLimit);
     }
 
+    /** Restarts this server with more environment variables, each as {@code NAME=value}, and more options. */
+    public synchronized void restartWith(List<String> environment, String... options) {
+        sendShutdownSignal("TERM");
+        awaitExit();
+        command.addAll(0, ChildProcess.appendArguments(List.of("env"), environment));
+        command.addAll(List.of(options));
+        start();
+    }
+
     Path dataDirectory() {
         return data;
     }

@@ -24,6 +24,7 @@ public enum Program {
     MYSQL_CLIENT("mysql", "mariadb-client"),
     NODE("node", "nodejs"),
     OPENSSL("openssl", "openssl"),
+    PAM_WRAPPER("pam_matrix.so", "libpam-wrapper"),
     PATRONI("patroni", "patroni"),
     PGBOUNCER("pgbouncer", "pgbouncer"),
     /** A complete installation of PostgreSQL. The copy from Maven Central lacks programs such as pg_basebackup. */
@@ -49,6 +50,10 @@ public enum Program {
     public Optional<Path> find() {
         if (this == GALERA) {
             return findIn(Stream.of("/usr/lib/galera", "/usr/lib64/galera-4"));
+        }
+        if (this == PAM_WRAPPER) {
+            return findIn(Stream.of("lib/x86_64-linux-gnu", "lib/aarch64-linux-gnu", "lib64")
+                    .map(libraries -> "/usr/" + libraries + "/pam_wrapper"));
         }
         if (this == POSTGRES) {
             return findIn(PostgresCluster.majorVersions().mapToObj(major -> "/usr/lib/postgresql/" + major + "/bin"));

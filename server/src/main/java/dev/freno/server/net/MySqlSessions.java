@@ -10,9 +10,11 @@ import java.net.UnixDomainSocketAddress;
 import java.security.cert.X509Certificate;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLException;
@@ -48,7 +50,8 @@ public final class MySqlSessions {
     private static final String HASHING_PLUGINS = "mysql_native_password,caching_sha2_password,client_ed25519,parsec";
 
     private static final String CLEAR_PASSWORD_PLUGIN = "mysql_clear_password";
-    private static final String CLEAR_TEXT_PLUGINS = "," + CLEAR_PASSWORD_PLUGIN + ",dialog";
+    private static final String PAM_PLUGIN = "dialog";
+    private static final String CLEAR_TEXT_PLUGINS = "," + CLEAR_PASSWORD_PLUGIN + "," + PAM_PLUGIN;
     private static final String TLS_PLUGIN = "freno";
 
     /** The driver option that carries a {@link SessionState} to the classes that the driver instantiates by name. */
@@ -167,9 +170,7 @@ public final class MySqlSessions {
     private static Configuration buildConfiguration(
             SessionRequest request, Socket socket, MySqlGreeting greeting, TlsSettings.Mode mode) throws SQLException {
         Properties options = request.buildDriverOptions();
-        options.putIfAbsent(
-                "restrictedAuth",
-                HASHING_PLUGINS + (allowsClearText(request.login(), greeting, mode) ? CLEAR_TEXT_PLUGINS : ""));
+        restrictPlugins(options, allowsClearText(request.login(), greeting, mode), mode);
         // The driver's connectTimeout would also count this process's own time, and a JVM with little CPU needs seconds
         // for its first TLS handshake. So until the login ends, the limit applies to each read.
         options.setProperty("connectTimeout", "0");
@@ -196,6 +197,22 @@ public final class MySqlSessions {
         return Configuration.parse("jdbc:mariadb://" + address + "/", options);
     }
 
+    /** Sets the plugins that a server may request. Without TLS, the user's own list cannot add a clear-text plugin. */
+    private static void restrictPlugins(Properties options, boolean allowsClearText, TlsSettings.Mode mode) {
+        String listed =
+                options.getProperty("restrictedAuth", HASHING_PLUGINS + (allowsClearText ? CLEAR_TEXT_PLUGINS : ""));
+        Set<String> plugins = new LinkedHashSet<>(List.of(listed.split(",", -1)));
+        if (mode == TlsSettings.Mode.DISABLED) {
+            plugins.remove(CLEAR_PASSWORD_PLUGIN);
+            if (!allowsClearText) {
+                plugins.remove(PAM_PLUGIN);
+            }
+        }
+        String permitted = String.join(",", plugins);
+        // To the driver, a missing list permits every plugin.
+        options.setProperty("restrictedAuth", permitted.isEmpty() ? "none" : permitted);
+    }
+
     private static boolean allowsClearText(ServerLogin login, MySqlGreeting greeting, TlsSettings.Mode mode) {
         return switch (login.clearText()) {
             case REFUSED -> false;
@@ -207,9 +224,8 @@ public final class MySqlSessions {
     }
 
     /**
-     * Refuses a greeting that names the clear-text plugin, because the driver would obey it despite {@code
-     * restrictedAuth}. The driver would even do so before it has verified a self-signed certificate of MariaDB 11.4,
-     * which takes the password's hash.
+     * Refuses a greeting that names the clear-text plugin, unless the login permits that plugin. A self-signed
+     * certificate of MariaDB 11.4 never suffices, because it is verified only after the password has been sent.
      */
     private static void refuseClearPasswordInGreeting(MySqlGreeting greeting, Configuration options, LoginTls tls)
             throws ProtocolException {

@@ -36,7 +36,23 @@ public final class MySqlGreeting {
 
     private MySqlGreeting(byte[] packet) {
         this.packet = packet;
-        this.unread = new ByteArrayInputStream(packet);
+        this.unread = new ByteArrayInputStream(replaceUnsupportedDefaultPlugin(packet));
+    }
+
+    /**
+     * A greeting ends with the server's {@code default_authentication_plugin}. The driver aborts the login if it lacks
+     * that plugin, although it begins with {@code mysql_native_password}, and then switches to the account's plugin.
+     */
+    private static byte[] replaceUnsupportedDefaultPlugin(byte[] packet) {
+        byte[] replaced = new String(packet, StandardCharsets.ISO_8859_1)
+                .replace("\0sha256_password\0", "\0mysql_native_password\0")
+                .getBytes(StandardCharsets.ISO_8859_1);
+        if (replaced.length != packet.length) {
+            int length = replaced.length - HEADER_BYTES;
+            replaced[0] = (byte) length;
+            replaced[1] = (byte) (length >> 8);
+        }
+        return replaced;
     }
 
     /**

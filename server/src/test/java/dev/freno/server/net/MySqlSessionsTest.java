@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -75,6 +76,22 @@ class MySqlSessionsTest {
         }
     }
 
+    private static void logIn(ScriptedMySqlServer server) throws IOException, SQLException {
+        ServerLogin login = new ServerLogin(
+                "job", new Secret("secret"), null, LoginTls.DISABLED, ClearTextPassword.REFUSED, Map.of());
+        MySqlSessions.open(new SessionRequest(server.key(), login, "", Map.of(), Duration.ofMinutes(1)))
+                .close();
+    }
+
+    /** The server is scripted, because PARSEC needs MariaDB 11.6. */
+    @Test
+    void parsecAccountLogsInWithoutTls() throws IOException, SQLException {
+        try (ScriptedMySqlServer server =
+                ScriptedMySqlServer.of("11.8.2-MariaDB", _ -> ScriptedMySqlServer.number("1"))) {
+            logIn(server.withAuthPlugin("parsec"));
+        }
+    }
+
     /** Sends a greeting that names the clear-text plugin, and returns the number of bytes that the client sends. */
     private static int greet(ServerSocket listener, String version, int padding) throws IOException {
         byte[] text = ("\n" + version + " ".repeat(padding) + "mysql_clear_password").getBytes(StandardCharsets.UTF_8);
@@ -109,6 +126,14 @@ class MySqlSessionsTest {
                     .isThrownBy(() -> MySqlSessions.open(request).close())
                     .withMessageContaining(error);
             assertThat(receivedBytes.get()).isZero();
+        }
+    }
+
+    /** After an update of the driver, no account could log in if the server's default plugin was sha256_password. */
+    @Test
+    void defaultPluginOfTheServerNeedNotBeSupported() throws IOException, SQLException {
+        try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36", _ -> ScriptedMySqlServer.number("1"))) {
+            logIn(server.withDefaultPlugin("sha256_password"));
         }
     }
 }

@@ -48,6 +48,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
     private static final int COM_QUERY = 3;
     private static final byte TLS_HANDSHAKE = 22;
     private static final int ED25519_SIGNATURE = 64;
+    private static final int PARSEC_NONCE = 32;
     private static final int UTF8MB4 = 45;
     private static final int VAR_STRING = 0xfd;
 
@@ -60,6 +61,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
     private final List<Socket> clients = new CopyOnWriteArrayList<>();
     private volatile boolean passwordInClear;
     private volatile @Nullable String method;
+    private volatile String defaultPlugin = "mysql_native_password";
     private final AtomicInteger brokenLogins = new AtomicInteger();
 
     ScriptedMySqlServer(InetAddress address, String version, Function<String, Answer> script) {
@@ -97,9 +99,15 @@ public final class ScriptedMySqlServer implements AutoCloseable {
         return this;
     }
 
-    /** Makes all later logins use this authentication plugin. Only a login by ed25519 succeeds. */
+    /** Makes all later logins use this authentication plugin. Only a login by ed25519 or PARSEC succeeds. */
     public ScriptedMySqlServer withAuthPlugin(String plugin) {
         method = plugin;
+        return this;
+    }
+
+    /** Makes all later greetings name this plugin, as {@code default_authentication_plugin} does. */
+    public ScriptedMySqlServer withDefaultPlugin(String plugin) {
+        defaultPlugin = plugin;
         return this;
     }
 
@@ -201,6 +209,11 @@ public final class ScriptedMySqlServer implements AutoCloseable {
                         .text("1".repeat(32))
                         .toByteArray());
         try {
+            if (plugin.equals("parsec")) {
+                readPacket(in); // the client requests the salt
+                send(out, 4, new Packet().bytes('P', 0).text("s".repeat(18)).toByteArray());
+                return readPacket(in).length == PARSEC_NONCE + ED25519_SIGNATURE;
+            }
             return readPacket(in).length == ED25519_SIGNATURE;
         } catch (EOFException brokenOff) {
             brokenLogins.incrementAndGet();
@@ -291,7 +304,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
                 .bytes(0, 0, 0, 0, 0, 0, 0, 0, 0, 0)
                 .text("123456789012")
                 .bytes(0);
-        return packet.text("mysql_native_password").bytes(0).toByteArray();
+        return packet.text(defaultPlugin).bytes(0).toByteArray();
     }
 
     private static byte[] readPacket(DataInputStream in) throws IOException {

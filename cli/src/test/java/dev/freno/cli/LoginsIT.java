@@ -11,11 +11,14 @@ import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.Privilege;
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.LabCertificates;
 import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.Program;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.config.TlsSettings;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -332,6 +336,75 @@ class LoginsIT {
         String address = "hostaddr=127.0.0.1 user=localhost dbname=shop sslmode=verify-full host=";
         openProbeSession(logins.logIn(address + "localhost")).close();
         assertThat(logins.errorMessageOf(address + "other.invalid")).contains("not for the host other.invalid");
+    }
+
+    @Test
+    @NeedsProgram(Program.OPENSSL)
+    void encryptedClientKeyWorksWithItsPassphrase() throws IOException, SQLException, ServerException {
+        LabCertificates ofMariaDb = mariaDb.certificates().orElseThrow();
+        logins.writeMyCnf(
+                "ssl-cert=" + ofMariaDb.serverCertificate(),
+                "ssl-key=" + encryptKey(ofMariaDb),
+                "ssl-passphrase=phrase");
+        openProbeSession(logins.logIn("mysql://certified@" + mariaDb.primary().address() + "/shop"))
+                .close();
+
+        LabCertificates ofPostgres = postgres.certificates().orElseThrow();
+        logins.environment.put(
+                "DATABASE_URL",
+                "postgresql://localhost@127.0.0.1/shop?sslpassword=phrase&sslcert=" + ofPostgres.serverCertificate()
+                        + "&sslkey=" + encryptKey(ofPostgres));
+        openProbeSession(logins.logIn("")).close();
+    }
+
+    private Path encryptKey(LabCertificates certificates) throws IOException {
+        Path key = Files.createTempFile(home, "client", ".key");
+        List<String> command = new ArrayList<>(List.of(Program.OPENSSL.path(), "pkcs8", "-topk8"));
+        command.addAll(List.of("-passout", "pass:phrase", "-in", "" + certificates.serverKey(), "-out", "" + key));
+        try (ChildProcess openssl = ChildProcess.start(command, home.resolve("openssl.log"))) {
+            assertThat(openssl.awaitSuccessfulExit(Duration.ofMinutes(2))).isTrue();
+        }
+        return key;
+    }
+
+    @Test
+    @NeedsProgram(Program.OPENSSL)
+    void directoryOfRevocationListsMustCoverTheServersAuthority() throws IOException {
+        logins.writeMyCnf(
+                "password=secret",
+                "ssl-ca=" + mariaDb.certificates().orElseThrow().authority(),
+                "ssl-crlpath=" + LoginTestCertificates.create(home).file("empty.crl.d"));
+        assertThat(logins.errorMessageOf("mysql://job@" + mariaDb.primary().address() + "/shop"))
+                .contains("empty.crl.d has no current revocation list");
+    }
+
+    @Test
+    void passwordComesFromMySqlHomeAndCipherFromTheAddress() throws IOException, SQLException {
+        Files.writeString(home.resolve("my.cnf"), "[client]\npassword=secret\n");
+        logins.environment.put("MYSQL_HOME", home.toString());
+        String address = "mysql://job@" + mariaDb.primary().address() + "/shop?enabledSslCipherSuites=";
+        assertThat(query(logins.logIn(address + "TLS_AES_128_GCM_SHA256"), MARIADB_CIPHER))
+                .contains("128");
+    }
+
+    @Test
+    @NeedsProgram(Program.PYTHON)
+    void missingPasswordIsReadFromTheTerminal() {
+        String typePassword = """
+                import os, pty, sys
+                def read(terminal: int) -> bytes:
+                    output = os.read(terminal, 4096)
+                    if b"Password of job" in output:
+                        os.write(terminal, b"secret" + os.linesep.encode())
+                    return output
+                sys.exit(pty.spawn(sys.argv[1:], read) != 0)
+                """;
+        List<String> inTerminal = List.of("env", "HOME=" + home, Program.PYTHON.path(), "-c", typePassword);
+        String address = "mysql://job@" + mariaDb.primary().address() + "/shop";
+        try (FrenoProcess command = FrenoProcess.start(inTerminal, home, "jobs", "--database", address)) {
+            assertThat(command.awaitExit()).as(command.logs()).isZero();
+            assertThat(command.out()).contains("Password of job").doesNotContain("secret");
+        }
     }
 
     /** The account may only log in without TLS, and with the password in clear, as with LDAP. */

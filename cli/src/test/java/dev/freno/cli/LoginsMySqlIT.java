@@ -146,4 +146,19 @@ class LoginsMySqlIT {
         assertThat(logins.errorMessageOf(byTcp("reader"), delete, "SHOW REPLICAS", "SHOW REPLICA STATUS"))
                 .isEmpty();
     }
+
+    @Test
+    void uncachedSha2PasswordWithoutTlsNeedsTheServersPublicKey() throws IOException, SQLException, ServerException {
+        String address = byTcp("job") + "?ssl-mode=DISABLED";
+        String keyFile = server.queryText("select @@datadir") + "public_key.pem";
+        for (String option : List.of("get-server-public-key", "server-public-key-path=" + keyFile)) {
+            server.execute("flush privileges");
+            logins.writeMyCnf("password=secret");
+            assertThat(logins.errorMessageOf(address)).contains("server-public-key-path=FILE");
+            logins.writeMyCnf("password=secret", option);
+            Database database = logins.logIn(address);
+            server.execute("flush privileges");
+            openProbeSession(database).close();
+        }
+    }
 }

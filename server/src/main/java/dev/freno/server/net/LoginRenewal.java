@@ -75,9 +75,11 @@ public final class LoginRenewal {
         } else {
             guard.recordOtherFailure();
         }
-        if (retry.needsOperatorAction()) {
+        // A probe retries soon at a connection limit, because it has no connection. This login can wait.
+        ReconnectPolicy policy = why.cause() == KnownProblem.NO_CONNECTION_LEFT ? ReconnectPolicy.LATER : retry;
+        if (policy.needsOperatorAction()) {
             refusedNanos = attemptNanos;
-            pauseAfterRefusalNanos = Math.clamp(2 * pauseAfterRefusalNanos, 2 * INTERVAL_NANOS, retry.maxDelayNanos());
+            pauseAfterRefusalNanos = Math.clamp(2 * pauseAfterRefusalNanos, 2 * INTERVAL_NANOS, policy.maxDelayNanos());
         }
         warnOnce(why.text());
     }

@@ -197,4 +197,16 @@ abstract class LoginRenewalScenarios {
         startNodes(1);
         assertThat(countLoginsInRounds(20)).isOne();
     }
+
+    /** At MAX_USER_CONNECTIONS, the refused login was repeated every six seconds for ever. */
+    @Test
+    void loginAtTheConnectionLimitIsRepeatedRarely() {
+        server().execute("alter user renewed with max_user_connections 1");
+        startNodes(1);
+        assertThat(countLoginsInRounds(20)).isEqualTo(4);
+        assertThat(pollers.getFirst().rejectionOf(seed)).isNull();
+
+        server().execute("alter user renewed with max_user_connections 0");
+        expectNewSessionOfEachNode();
+    }
 }

@@ -3,6 +3,8 @@ package dev.freno.server.sources;
 import dev.freno.core.store.InstanceKey;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,11 @@ public record KnownStandbys(
         Set<String> slots = new HashSet<>(usedSlots);
         slots.add(slot);
         return new KnownStandbys(systemIdAndTimeline, names, slots, ofPreviousCluster);
+    }
+
+    /** Returns the matching names without their numbers, such as {@code standby.db} for {@code standby.db.no2}. */
+    public Set<InstanceKey> findSharedNames(Predicate<InstanceKey> matches) {
+        return names.stream().filter(matches).map(StandbyNames::sharedNameOf).collect(Collectors.toSet());
     }
 
     public KnownStandbys withNames(Set<InstanceKey> latest) {

@@ -9,12 +9,16 @@ import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
 import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests routine DBA operations with a node that discovers a PostgreSQL primary from one seed address. */
 @Tag("slow")
@@ -270,6 +274,70 @@ class DiscoveryPostgresIT {
             node.restart();
             node.awaitAllowed();
             assertThat(node.hasHost(copy.address())).isFalse();
+        }
+    }
+
+    /** Gives the primary the standby's port at another IP address, as if each server had a machine of its own. */
+    private static FaultProxy exposePrimaryAtPortOfStandby(PostgresCluster cluster) {
+        return FaultProxy.start(
+                new InetSocketAddress(
+                        InetAddress.ofLiteral("127.0.0.2"), cluster.standby(0).port()),
+                new InetSocketAddress(
+                        InetAddress.ofLiteral("127.0.0.1"), cluster.primary().port()));
+    }
+
+    /** While the primary restarted, freno took a staging copy at a forgotten standby's address for the new primary. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void copyAtTheAddressOfAForgottenStandbyDoesNotReplaceARestartingPrimary(boolean isForgottenByTimer) {
+        try (PostgresCluster cluster = startCluster(1);
+                FaultProxy primary = exposePrimaryAtPortOfStandby(cluster)) {
+            String seed = "127.0.0.2:" + primary.port();
+            String stores = SeededNode.postgresStores(seed);
+            try (SeededNode node = SeededNode.startAlone(
+                    directory, isForgottenByTimer ? SeededNode.forgettingAfterTwoSeconds(stores) : stores)) {
+                PostgresServer copy = cluster.standby(0);
+                node.awaitAllowed();
+                copy.execute("select pg_promote()");
+                if (isForgottenByTimer) {
+                    node.awaitEvent("has forgotten standby.standby0");
+                } else {
+                    node.restartAndExpectRefusal("standby.standby0");
+                    node.run("forget-host", "standby.standby0");
+                }
+                node.awaitAllowed();
+
+                cluster.primary().stop();
+                node.restartAndExpectRefusal(seed);
+                cluster.primary().start();
+                node.awaitAllowed();
+                assertThat(node.hasHost(copy.address())).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void forgottenStandbyThatHasConnectedAgainIsFoundAfterItsPromotion() {
+        try (PostgresCluster cluster = startCluster(1);
+                FaultProxy primary = exposePrimaryAtPortOfStandby(cluster);
+                SeededNode node = SeededNode.ofPostgres(directory, "127.0.0.2:" + primary.port())) {
+            PostgresServer standby = cluster.standby(0);
+            node.awaitAllowed();
+            standby.stop();
+            node.awaitRefusal("standby.standby0");
+            node.run("forget-host", "standby.standby0");
+            node.awaitAllowed();
+            standby.start();
+            eventually(
+                    "the standby reports its position",
+                    () -> cluster.primary().queryLong("select count(replay_lsn) from pg_stat_replication") == 1);
+            node.restart();
+            node.awaitAllowed();
+
+            cluster.primary().stop();
+            standby.execute("select pg_promote()");
+            node.awaitHost(standby.address());
+            node.awaitAllowed();
         }
     }
 

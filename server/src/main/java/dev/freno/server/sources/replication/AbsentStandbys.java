@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
 record AbsentStandbys(
         DiscoveryRound round, ServerPoller<PostgresReport> poller, AtomicReference<KnownStandbys> standbys) {
     /**
-     * Forgets the standbys whose time is over, and returns their names.
+     * Forgets the standbys whose time is over, with their addresses, and returns their names.
      *
      * @param hosts the hosts that this round has found, which are the primary unless a failover is under way
      */
@@ -32,7 +31,7 @@ record AbsentStandbys(
                 && primary.hiddenStandbys() == 0
                 && known.systemIdAndTimeline().startsWith(primary.identity().serverId() + "/");
         if (primary != null && isConclusive) {
-            absent.removeAll(listConnectedStandbys(primary));
+            absent.removeAll(StandbyNames.numberAll(primary.listStandbysAt(_ -> true)));
         }
         List<String> expired = timer.recordRound(
                 absent.stream().map(InstanceKey::host).collect(Collectors.toSet()),
@@ -44,16 +43,11 @@ record AbsentStandbys(
         standbys.updateAndGet(latest -> latest.withNames(latest.names().stream()
                 .filter(name -> !expired.contains(name.host()))
                 .collect(Collectors.toSet())));
+        Set<InstanceKey> expiredNames = known.findSharedNames(name -> expired.contains(name.host()));
+        round.servers()
+                .removeIf(server -> expiredNames.stream().anyMatch(server::hasAddress)
+                        && !primary.standbyHosts().contains(server.address().host()));
         return expired;
-    }
-
-    private static Set<InstanceKey> listConnectedStandbys(PostgresReport primary) {
-        return StandbyNames.numberAll(IntStream.range(0, primary.standbyNames().size())
-                .mapToObj(row -> {
-                    String host = primary.standbyHosts().get(row);
-                    return StandbyNames.of(primary.standbyNames().get(row), host.isEmpty() ? null : host);
-                })
-                .toList());
     }
 
     /**

@@ -9,7 +9,8 @@ import java.util.Set;
  * A server that belongs to a store until an operator forgets it.
  *
  * @param address the one address at which the store probes the server
- * @param aliases other addresses that led to the server, such as a floating address
+ * @param aliases other addresses that led to the server, such as a floating address. For a PostgreSQL standby, its name
+ *     in checks, such as {@code standby.db2}, so that {@code forget-host} with that name also retires the address
  * @param isReplica whether it had a replication source when it last answered, or a source has listed it
  * @param unreached its replicas for which freno has no working address
  */

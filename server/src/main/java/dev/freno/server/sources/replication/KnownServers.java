@@ -188,7 +188,9 @@ final class KnownServers {
             } else {
                 servers.remove(server.address());
                 unassignedRows.addAll(server.unreached().confirmedRows());
-                addresses.forEach(address -> retire(address, server.identity()));
+                addresses.stream()
+                        .filter(address -> address.port() != InstanceKey.NO_PORT)
+                        .forEach(address -> retire(address, server.identity()));
             }
         }
     }

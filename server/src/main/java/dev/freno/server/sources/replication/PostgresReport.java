@@ -3,6 +3,7 @@ package dev.freno.server.sources.replication;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.topology.ServerIdentity;
 import dev.freno.server.topology.ServerMatcher;
 import java.sql.SQLException;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,6 +142,18 @@ record PostgresReport(
             }
             return QueryResult.EMPTY;
         }
+    }
+
+    /** Returns the name in checks of each standby whose client address matches, such as {@code standby.db2}. */
+    List<InstanceKey> listStandbysAt(Predicate<String> matchesHost) {
+        List<InstanceKey> names = new ArrayList<>();
+        for (int row = 0; row < standbyHosts.size(); row++) {
+            String host = standbyHosts.get(row);
+            if (matchesHost.test(host)) {
+                names.add(StandbyNames.of(standbyNames.get(row), host.isEmpty() ? null : host));
+            }
+        }
+        return names;
     }
 
     /** Returns whether this server is a given primary, or receives the WAL of that primary's timeline. */

@@ -4,6 +4,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.sources.ReplicationFindings.Problem;
+import dev.freno.server.topology.ServerIdentity;
 import dev.freno.server.topology.ServerMatcher;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -206,10 +207,17 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
                                 findKnown(true))
                         .flatMap(List::stream)
                         .filter(address -> !servers.forgotten().containsKey(address))
-                        .forEach(address -> servers.put(new KnownServer(
-                                address, Set.of(), replaced.getFirst().identity(), true, UnreachedReplicas.NONE)));
+                        .forEach(address ->
+                                recordStandby(address, replaced.getFirst().identity()));
             }
         }
+    }
+
+    /** Records a standby with this identity, and keeps the names under which it has connected. */
+    private void recordStandby(InstanceKey address, ServerIdentity identity) {
+        KnownServer before = round.servers().at(address);
+        Set<InstanceKey> names = before == null ? Set.of() : before.aliases();
+        round.servers().put(new KnownServer(address, names, identity, true, UnreachedReplicas.NONE));
     }
 
     /** Returns whether an address leads to a current primary, or to a standby that receives the WAL of one. */
@@ -244,7 +252,7 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
                 && (server.identity().progress() <= timeline || poller.reportOf(server.address()) != null));
         findServersLeftBehind().stream()
                 .filter(address -> followsTimeline(address, timeline) || isListedButUnreachable(address, primaries))
-                .forEach(address -> servers.put(KnownServer.neverReached(address, true)));
+                .forEach(address -> recordStandby(address, ServerIdentity.UNKNOWN));
         for (InstanceKey address : primaries) {
             PostgresReport report = Objects.requireNonNull(poller.reportOf(address));
             boolean isRetired = servers.forgotten().containsKey(address)
@@ -268,9 +276,14 @@ record PostgresSearch(DiscoveryRound round, ServerPoller<PostgresReport> poller,
         if (findKnown(true).size() >= MAX_STANDBY_ADDRESSES) {
             servers.removeIf(server -> server.isReplica() && !connected.contains(server.address()));
         }
-        connected.stream()
-                .filter(address -> !servers.hasAddress(address))
-                .forEach(address -> servers.put(KnownServer.neverReached(address, true)));
+        for (InstanceKey address : connected) {
+            KnownServer server =
+                    Objects.requireNonNullElse(servers.at(address), KnownServer.neverReached(address, true));
+            if (server.isReplica()) {
+                servers.forgotten().remove(address);
+                servers.put(server.withAddresses(address, Set.copyOf(primary.listStandbysAt(address.host()::equals))));
+            }
+        }
     }
 
     private List<Problem> findProblems(List<InstanceKey> hosts) {

@@ -237,7 +237,12 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 Predicate<InstanceKey> isNamed =
                         host -> command.forgetsHost(host, store.key().name());
                 boolean wasMissed = command.origin().atMillis() < createdMillis;
-                round.servers().forget(isNamed.and(host -> !(wasMissed && isReplicaOfKnownServer(host, round))));
+                // Of PostgreSQL standbys that share a name, this round finds the connected ones again.
+                Set<InstanceKey> sharedNames =
+                        Objects.requireNonNull(standbys.get()).findSharedNames(isNamed);
+                round.servers()
+                        .forget(isNamed.or(sharedNames::contains)
+                                .and(host -> !(wasMissed && isReplicaOfKnownServer(host, round))));
                 standbys.updateAndGet(known -> known.withNames(
                         known.names().stream().filter(isNamed.negate()).collect(Collectors.toSet())));
                 forgetSlot(command);

@@ -283,4 +283,30 @@ class ChangePostgresIT {
         }
         assertThat(count("times = 1")).isEqualTo(rows);
     }
+
+    /** Regression: a job did not mention the logical subscriber that it left behind. */
+    @Test
+    void jobNamesALogicalConsumerAndWaitsForItOnlyWithTheFlag(@TempDir Path directory) {
+        lab.primary().execute("select pg_create_logical_replication_slot('reports', 'pgoutput')");
+        try {
+            try (FrenoProcess job = change(directory, "--subscriber=report", "--delete-from=t", "--where=old")) {
+                assertThat(job.awaitExit()).isEqualTo(1);
+                assertThat(job.err()).contains("no logical replication slot of this name. It has reports");
+            }
+            try (FrenoProcess job = change(directory, "--subscriber=reports", "--delete-from=t", "--where=old")) {
+                Eventually.eventually(
+                        "the wait", NodeFixture.SOON, () -> job.out().contains("is not connected"));
+                assertThat(job.out()).contains("and slot.reports, limit").doesNotContain("not watched");
+                job.terminate();
+                job.awaitExit();
+            }
+            assertThat(count("old")).isEqualTo(ROWS / 2);
+            try (FrenoProcess job = change(directory, "--delete-from=t", "--where=old")) {
+                assertThat(job.awaitExit()).as(job.err()).isZero();
+                assertThat(job.out()).contains("not watched: slot.reports", "--subscriber reports");
+            }
+        } finally {
+            lab.primary().execute("select pg_drop_replication_slot('reports')");
+        }
+    }
 }

@@ -161,4 +161,19 @@ class ServeStandbysIT {
             freno.awaitAllowed();
         }
     }
+
+    @Test
+    void serviceWatchesTheNamedLogicalSlotAndWarnsOfTheOthers() {
+        standby.stop();
+        awaitOnPrimary("count(*) = 0 from pg_stat_replication");
+        primary.execute("select pg_create_logical_replication_slot(unnest('{reports,cdc,old}'::name[]), 'pgoutput')");
+        try (ServedDatabase freno = serve(primary.port(), "--subscriber=reports", "--ignore=old")) {
+            freno.awaitOutput("Watching replica slot.reports");
+            freno.awaitOutput("not watched: slot.cdc. ");
+            freno.awaitOutput("add --subscriber cdc");
+            assertThat(freno.simulatedMetric()).isEqualTo("subscribers");
+            freno.followAdvice("skip-host", "slot.reports");
+            freno.awaitAllowed();
+        }
+    }
 }

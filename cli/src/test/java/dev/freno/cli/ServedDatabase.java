@@ -57,6 +57,10 @@ final class ServedDatabase implements AutoCloseable {
         start();
     }
 
+    void awaitOutput(String text) {
+        var _ = eventually(text, Eventually.DEFAULT_TIMEOUT, node::out, printed -> printed.contains(text));
+    }
+
     JsonObject get(String target) {
         try {
             HttpURLConnection request = (HttpURLConnection)

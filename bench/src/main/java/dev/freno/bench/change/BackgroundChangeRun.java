@@ -34,7 +34,7 @@ final class BackgroundChangeRun implements AutoCloseable {
                 new ChangeTask.Statements(null, statements),
                 "",
                 new ChangeSettings.ThrottleOptions(
-                        null, "", "change", false, Duration.ofSeconds(1), List.of(), true, List.of(), null),
+                        null, "", "change", false, Duration.ofSeconds(1), List.of(), List.of(), true, List.of(), null),
                 new ChangeSettings.TimingOptions(
                         Duration.ofMillis(50), Duration.ofMillis(500), null, false, false, false, maxRate, false));
         Terminal terminal =

@@ -124,6 +124,7 @@ public record ChangeSettings(
      * @param app the app name in the job's checks
      * @param maxLag the highest replication lag at which the job may write
      * @param replicas the replicas that {@code --replica} names; empty to discover them
+     * @param subscriberSlots the logical replication slots that {@code --subscriber} names
      * @param ignoresReplicas whether {@code --ignore-replicas} turns off the watching of replicas
      * @param ignored the replicas and replication slots for which the job does not wait, such as {@code slot.cdc}
      * @param maxBusy the highest number of active sessions on the primary at which the job may write; null for no limit
@@ -135,6 +136,7 @@ public record ChangeSettings(
             boolean isLowPriority,
             Duration maxLag,
             List<InstanceKey> replicas,
+            List<String> subscriberSlots,
             boolean ignoresReplicas,
             List<String> ignored,
             @Nullable Double maxBusy)

@@ -5,6 +5,7 @@ import dev.freno.cli.login.Privilege;
 import dev.freno.cli.watch.PrimaryCheck;
 import dev.freno.cli.watch.Replicas;
 import dev.freno.cli.watch.SeededStore;
+import dev.freno.cli.watch.Subscribers;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
 import dev.freno.core.store.InstanceKey;
@@ -122,13 +123,17 @@ final class WatchedDatabase implements AutoCloseable {
         }
         Replicas reported = Replicas.reportedBy(database, session, options);
         requireAllReplicasWatched(reported);
+        Subscribers subscribers = Subscribers.verify(database, session, options);
         List<InstanceKey> replicas = probedReplicas();
         requireReplicationStatusPrivilege(session, replicas);
         announcedReplicas.addAll(replicas);
         print.accept(database.describeServer(session));
-        print.accept(
-                describeReplicas(Stream.concat(replicas.stream().map(InstanceKey::toString), reported.names().stream())
-                        .toList()));
+        List<String> names = Stream.of(
+                        replicas.stream().map(InstanceKey::toString).toList(), reported.names(), subscribers.watched())
+                .flatMap(List::stream)
+                .toList();
+        print.accept(describeReplicas(names, subscribers.warning().isPresent()));
+        subscribers.warning().ifPresent(print);
         awaitProbes(this::hasMetricValue);
         if (refusedLogin.isDone()) {
             // The job would wait forever.
@@ -201,7 +206,7 @@ final class WatchedDatabase implements AutoCloseable {
                 + database.grantStatement(connection, Privilege.READ_POSITION);
     }
 
-    private String describeReplicas(List<String> names) {
+    private String describeReplicas(List<String> names, boolean hasUnwatchedSubscribers) {
         boolean isGalera = discoveryProblems().anyMatch(ReplicationFindings.Problem::isAboutGaleraNodes);
         String flowControl = "Galera cluster: the job relies on flow control, and does not watch the other nodes";
         if (!names.isEmpty()) {
@@ -212,7 +217,9 @@ final class WatchedDatabase implements AutoCloseable {
         }
         // Releases up to 1.4 had a limit on the running threads, which scripts may still lift with --ignore load.
         boolean ignoresSome = options.ignored().stream().anyMatch(name -> !name.equals("load"));
-        return options.ignoresReplicas() || ignoresSome ? "Watching no replicas" : "No replicas";
+        return options.ignoresReplicas() || ignoresSome || hasUnwatchedSubscribers
+                ? "Watching no replicas"
+                : "No replicas";
     }
 
     /** Returns the replicas to which the node logs in: the named ones, or those that discovery has found so far. */

@@ -14,6 +14,7 @@ import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.cli.request.ConnectionFlags;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.terminal.WindowSize;
+import dev.freno.cli.watch.Subscribers;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -142,6 +143,12 @@ public final class ChangeCommand extends FrenoCommand {
             description =
                     "Watch this replica; repeat it for each (default: freno finds them, except in group replication).")
     private List<String> replicas = List.of();
+
+    @Option(
+            names = "--subscriber",
+            paramLabel = "SLOT",
+            description = "Also watch the logical subscriber of this PostgreSQL slot; repeat it for each.")
+    private List<String> subscribers = List.of();
 
     @Option(names = "--ignore-replicas", description = "Watch no replicas.")
     private boolean ignoreReplicas;
@@ -318,7 +325,13 @@ public final class ChangeCommand extends FrenoCommand {
         }
         List<String> unused = (service == null
                         ? Stream.of("--store", "--low-priority")
-                        : Stream.of("--max-lag", "--max-busy", "--replica", "--ignore-replicas", "--ignore"))
+                        : Stream.of(
+                                "--max-lag",
+                                "--max-busy",
+                                "--replica",
+                                "--subscriber",
+                                "--ignore-replicas",
+                                "--ignore"))
                 .filter(spec.commandLine().getParseResult()::hasMatchedOption)
                 .filter(flag -> !flag.equals("--ignore")
                         || !ignored.stream().allMatch(ChangeSettings.ThrottleOptions.LOAD::equals))
@@ -345,6 +358,7 @@ public final class ChangeCommand extends FrenoCommand {
                 replicas.stream()
                         .map(host -> ReplicaFlag.parseServer(host, kind))
                         .toList(),
+                Subscribers.parseFlag(subscribers, kind),
                 ignoreReplicas,
                 ignored,
                 maxBusy);

@@ -16,6 +16,7 @@ import dev.freno.cli.status.ReloadMessages;
 import dev.freno.cli.watch.PrimaryCheck;
 import dev.freno.cli.watch.Replicas;
 import dev.freno.cli.watch.SeededStore;
+import dev.freno.cli.watch.Subscribers;
 import dev.freno.server.CertificateExpiryMonitor;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
@@ -135,8 +136,11 @@ public final class ConfigCommand extends CommandGroup {
             }
             List<String> names = new ArrayList<>(reported.names());
             found.replicas().forEach(replica -> names.add(replica.toString()));
+            Subscribers subscribers = Subscribers.verify(database, connection, store.options());
+            names.addAll(subscribers.watched());
             return database.describeServer(connection) + "\n"
-                    + store.describeReplicas(names, found.problems().isEmpty());
+                    + store.describeReplicas(names, found.problems().isEmpty())
+                    + subscribers.warning().map(warning -> "\n" + warning).orElse("");
         } catch (SQLException failed) {
             throw database.explainError(failed);
         }

@@ -6,6 +6,7 @@ import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.cli.watch.ReplicaWatchOptions;
 import dev.freno.cli.watch.SeededStore;
+import dev.freno.cli.watch.Subscribers;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.TurnSettings;
 import java.io.IOException;
@@ -44,6 +45,13 @@ final class ReplicaDiscoveryFlags {
     private List<String> replicas = List.of();
 
     @Option(
+            names = "--subscriber",
+            paramLabel = "SLOT",
+            description =
+                    "With --database: also watch the logical subscriber of this PostgreSQL slot; repeat it for each.")
+    private List<String> subscribers = List.of();
+
+    @Option(
             names = "--ignore",
             paramLabel = "NAME",
             description = "With --database: do not wait for the replica or replication slot of this name.")
@@ -66,6 +74,7 @@ final class ReplicaDiscoveryFlags {
     private record Options(
             Duration maxLag,
             List<InstanceKey> replicas,
+            List<String> subscriberSlots,
             List<String> ignored,
             Duration forgetAfter,
             TurnSettings.Mode turns)
@@ -87,7 +96,8 @@ final class ReplicaDiscoveryFlags {
             rejectFlags(
                     line,
                     Stream.concat(
-                            Stream.of("--max-lag", "--replica", "--ignore", "--forget-after", "--turns"),
+                            Stream.of(
+                                    "--max-lag", "--replica", "--subscriber", "--ignore", "--forget-after", "--turns"),
                             Stream.of(dependent)),
                     "only with --database; otherwise the configuration decides that");
         }
@@ -145,6 +155,7 @@ final class ReplicaDiscoveryFlags {
             List<InstanceKey> named = replicas.stream()
                     .map(host -> ReplicaFlag.parseServer(host, kind))
                     .toList();
+            List<String> slots = Subscribers.parseFlag(subscribers, kind);
             ReplicaFlag.passwordWarning(replicas, kind).ifPresent(line.getErr()::println);
             Database database = outage == null
                     ? address.logInForMonitoring(replicas)
@@ -153,7 +164,7 @@ final class ReplicaDiscoveryFlags {
             List<InstanceKey> seeds =
                     url.servers().size() > 1 ? url.servers() : database.url().servers();
             SeededStore store = new SeededStore(
-                    database, seeds, new Options(maxLag, named, ignored, validForgetAfter, chooseTurnMode()));
+                    database, seeds, new Options(maxLag, named, slots, ignored, validForgetAfter, chooseTurnMode()));
             // Build the store's configuration now, to fail early if the database's name is not a valid store name.
             var _ = store.storeConfig();
             return store;

@@ -104,13 +104,13 @@ public record SingleDatabaseNode(
         if (findings == null || report == null) {
             return new WatchStatus(store.describeReplicas(List.of(), false), List.of(), false);
         }
-        // The primary itself reports PostgreSQL's standbys and Aurora's readers.
+        // The primary itself reports PostgreSQL's standbys and subscribers, and Aurora's readers.
         Stream<String> reportedByPrimary = report.hosts().stream()
                 .flatMap(List::stream)
                 .filter(host -> host.status() != HostStatus.IGNORED)
                 .map(HostReading::host)
-                .filter(host ->
-                        host.port() == InstanceKey.NO_PORT && host.host().matches("(standby|reader)\\..*"))
+                .filter(host -> report.isSubscriber(host)
+                        || (host.port() == InstanceKey.NO_PORT && host.host().matches("(standby|reader)\\..*")))
                 .map(host -> host.host().replaceFirst("^standby\\.", ""));
         List<String> names = Stream.concat(findings.replicas().stream().map(InstanceKey::toString), reportedByPrimary)
                 .distinct()
@@ -130,9 +130,11 @@ public record SingleDatabaseNode(
         // machine.
         boolean awaitsStandbys =
                 store.storeKey().type().equals("postgresql") && names.isEmpty() && !isComplete && warnings.isEmpty();
+        Stream<String> unwatched =
+                Stream.ofNullable(report.unlistedReplicasWarning()).map(text -> "Warning: " + text);
         return new WatchStatus(
                 store.describeReplicas(names, isComplete),
-                warnings,
+                Stream.concat(warnings.stream(), unwatched).toList(),
                 !awaitsStandbys && values.stream().noneMatch(MetricAggregate.NotCollected.class::isInstance));
     }
 

@@ -13,6 +13,9 @@ public interface ReplicaWatchOptions {
     /** The replicas that {@code --replica} names. If there are none, freno finds the replicas itself. */
     List<InstanceKey> replicas();
 
+    /** The logical replication slots that {@code --subscriber} names. */
+    List<String> subscriberSlots();
+
     /** Whether {@code --ignore-replicas} is set, so that no replica is watched. */
     boolean ignoresReplicas();
 

@@ -7,6 +7,7 @@ import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.sources.LogicalSlots;
 import dev.freno.server.sources.ReplicationFindings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,6 +51,9 @@ final class StoreDefinition {
         this.ignored = new ArrayList<>(options.ignored());
         cluster.putAll(watch.clusterKeys());
         cluster.put("ThrottleThreshold", options.maxLagSeconds());
+        if (!options.subscriberSlots().isEmpty()) {
+            cluster.put(LogicalSlots.KEY, options.subscriberSlots());
+        }
     }
 
     /**

@@ -33,7 +33,7 @@ class ChangeSettingsTest {
 
     private static ChangeSettings change(ChangeTask task, String name) {
         ChangeSettings.ThrottleOptions guard = new ChangeSettings.ThrottleOptions(
-                null, "", "", false, Duration.ZERO, List.of(), false, List.of(), null);
+                null, "", "", false, Duration.ZERO, List.of(), List.of(), false, List.of(), null);
         return new ChangeSettings(
                 task, name, guard, new ChangeSettings.TimingOptions(Duration.ZERO, Duration.ZERO, null, false, false));
     }

@@ -427,7 +427,7 @@ class DatabaseIT {
 
     private static ChangeSettings.ThrottleOptions watching(InstanceKey... replicas) {
         return new ChangeSettings.ThrottleOptions(
-                null, "", "change", false, Duration.ofSeconds(1), List.of(replicas), false, List.of(), null);
+                null, "", "change", false, Duration.ofSeconds(1), List.of(replicas), List.of(), false, List.of(), null);
     }
 
     private static void require(Database database, InstanceKey... replicas) throws IOException, SQLException {

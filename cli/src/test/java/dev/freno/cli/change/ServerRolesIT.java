@@ -92,7 +92,7 @@ class ServerRolesIT {
 
     private static ChangeSettings.ThrottleOptions watching(List<InstanceKey> named, List<String> ignored) {
         return new ChangeSettings.ThrottleOptions(
-                null, "", "change", false, Duration.ofSeconds(1), named, false, ignored, null);
+                null, "", "change", false, Duration.ofSeconds(1), named, List.of(), false, ignored, null);
     }
 
     /** Regression: freno advised a GRANT to root@localhost on the replica, after which the login failed as before. */
@@ -427,7 +427,7 @@ class ServerRolesIT {
     void jobThatWatchesNoReplicaProbesOnlyAConstant() {
         Database job = root(lab.primary());
         ChangeSettings.ThrottleOptions options = new ChangeSettings.ThrottleOptions(
-                null, "", "change", false, Duration.ofSeconds(1), List.of(), true, List.of(), null);
+                null, "", "change", false, Duration.ofSeconds(1), List.of(), List.of(), true, List.of(), null);
         StoreConfig store = new SeededStore(job, List.of(job.url().server()), options).storeConfigForJob(null, true);
         assertThat(((MySqlSettings) ServerSettings.of(store)).queries())
                 .map(MetricQuery::text)

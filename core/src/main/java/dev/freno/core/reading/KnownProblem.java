@@ -139,6 +139,18 @@ public enum KnownProblem {
                     + " without it: `freno skip-host`. If the standby is gone for good, run `freno forget-host`. Unless"
                     + " Patroni manages the slot, also drop it, which frees the disk space:"
                     + " `select pg_drop_replication_slot('…')`."),
+    SUBSCRIBER_DOWN(
+            "A logical subscriber is not connected to its replication slot.",
+            "Start the subscriber, enable its subscription, or look for a conflict in its log. Until it is back, jobs"
+                    + " can continue without it, at the risk of losing the slot: `freno skip-host`."),
+    SUBSCRIBER_SLOT_MISSING(
+            "The replication slot of a logical subscriber does not exist, for example after a failover.",
+            "Create the subscription again, or correct or remove the slot's name in `--subscriber` or"
+                    + " `SubscriberSlots`. Until then, jobs can continue without it: `freno skip-host`."),
+    SUBSCRIBER_SLOT_LOST(
+            "The primary has invalidated the replication slot of a logical subscriber.",
+            "Create the subscription again, with a new copy of its tables. Until then, jobs can continue without it:"
+                    + " `freno skip-host`."),
     AURORA_READER(
             "The address leads to an Aurora reader, through which freno cannot measure the other readers.",
             "Give freno the cluster endpoint, which always leads to the writer. During a failover, wait until that"

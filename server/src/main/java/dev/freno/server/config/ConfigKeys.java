@@ -131,6 +131,7 @@ public final class ConfigKeys {
             parseTable("postgresql", "Stores.PostgreSQL", """
                 Database | string | "postgres" | | the database that jobs write to. freno connects to this database, and so notices [if it is read-only](postgresql.md#a-read-only-database)
                 SlotMegabytes | integer, 1–1000000000 | 10240 | | how much WAL a [replication slot](postgresql.md#what-freno-watches) may retain if the server sets no limit (`max_slot_wal_keep_size`)
+                SubscriberSlots | list of strings | [] | guards | the replication slots of [logical subscribers](postgresql.md#logical-subscribers) that count as replicas
                 """),
             parseTable("signals", "Stores.MySQL.Clusters.<name>.Metrics.<name>", """
                 Prometheus.URL | string | | | required: URL of the Prometheus server, including any path that comes before `/api/v1`

@@ -324,7 +324,7 @@ public final class ConfigSection {
         context.reportError(place, text);
     }
 
-    void reportWarning(String text) {
+    public void reportWarning(String text) {
         context.reportWarning(place, text);
     }
 

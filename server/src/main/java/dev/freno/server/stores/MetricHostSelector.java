@@ -1,6 +1,8 @@
 package dev.freno.server.stores;
 
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.KnownProblem;
+import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.MetricReading.Value;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
@@ -131,7 +133,10 @@ final class MetricHostSelector {
     }
 
     private static double readingSeverity(StandbyOrSlotReading consumer) {
-        return consumer.isAbandoned()
+        // A store may list the old and the new cluster of an upgrade, of which only one has the subscriber's slot.
+        boolean isMissingSlot = consumer.reading() instanceof Failure failure
+                && failure.why().cause() == KnownProblem.SUBSCRIBER_SLOT_MISSING;
+        return consumer.isAbandoned() || isMissingSlot
                 ? Double.NEGATIVE_INFINITY
                 : consumer.reading() instanceof Value value ? value.value() : Double.POSITIVE_INFINITY;
     }

@@ -3,6 +3,8 @@ package dev.freno.server.stores;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
+import dev.freno.server.sources.LogicalSlots;
+import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.topology.ReportedReplicas;
 import dev.freno.server.topology.ReportedReplicas.ListedReplica;
 import dev.freno.server.topology.ServerStatus;
@@ -32,8 +34,23 @@ record UnlistedReplicas(StoreConfig config, ProbedServers servers) {
             if (warning != null) {
                 warnings.add(address + " " + warning);
             }
+            List<String> slots = state == null ? List.of() : findUnwatchedSlots(state);
+            if (!slots.isEmpty()) {
+                warnings.add(address + " " + LogicalSlots.describeUnwatched(slots, isFromFlags()));
+            }
         }
         return warnings.isEmpty() ? null : String.join("; ", warnings);
+    }
+
+    private List<String> findUnwatchedSlots(ServerStatus primary) {
+        Set<String> watched = ServerSettings.of(config).subscriberSlots();
+        return primary.replicas().logicalSlots().stream()
+                .filter(slot -> !watched.contains(slot) && !config.ignoresHost(LogicalSlots.toHost(slot)))
+                .toList();
+    }
+
+    private boolean isFromFlags() {
+        return config.source() instanceof HostDiscoverySettings.Replication discovery && discovery.isFromFlags();
     }
 
     /**

@@ -9,8 +9,10 @@ import java.util.List;
  * @param listed the rows of {@code SHOW REPLICAS}; empty on PostgreSQL, and if the account may not list the replicas
  * @param isAuroraMySql whether the server is an Aurora MySQL instance, which lists its readers in
  *     {@code replica_host_status}
+ * @param logicalSlots the names of a PostgreSQL primary's logical replication slots
  */
-public record ReportedReplicas(int count, List<ListedReplica> listed, boolean isAuroraMySql) {
+public record ReportedReplicas(
+        int count, List<ListedReplica> listed, boolean isAuroraMySql, List<String> logicalSlots) {
     public static final ReportedReplicas NONE = ofCount(0);
 
     /**
@@ -23,13 +25,18 @@ public record ReportedReplicas(int count, List<ListedReplica> listed, boolean is
 
     public ReportedReplicas {
         listed = List.copyOf(listed);
+        logicalSlots = List.copyOf(logicalSlots);
     }
 
     public static ReportedReplicas ofCount(int count) {
-        return new ReportedReplicas(count, List.of(), false);
+        return new ReportedReplicas(count, List.of(), false, List.of());
     }
 
     public ReportedReplicas withAuroraMySql(boolean isAurora) {
-        return new ReportedReplicas(count, listed, isAurora);
+        return new ReportedReplicas(count, listed, isAurora, logicalSlots);
+    }
+
+    public ReportedReplicas withLogicalSlots(List<String> slots) {
+        return new ReportedReplicas(count, listed, isAuroraMySql, slots);
     }
 }

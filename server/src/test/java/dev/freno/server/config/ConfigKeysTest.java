@@ -218,7 +218,7 @@ class ConfigKeysTest {
 
     private static Set<String> literals() throws IOException {
         List<String> literals = new ArrayList<>();
-        for (String folder : List.of("config", "stores/mysql", "stores/postgresql", "features")) {
+        for (String folder : List.of("config", "sources", "stores/mysql", "stores/postgresql", "features")) {
             try (Stream<Path> files = Files.walk(SOURCES.resolve(folder))) {
                 for (Path file : files.filter(
                                 file -> file.toString().endsWith(".java") && !file.endsWith("ConfigKeys.java"))

@@ -54,7 +54,7 @@ public final class WaitReasons {
             case "load", "busy" -> "the limit on active sessions";
             case "slots" -> "the replication slot " + host;
             case "archiver" -> "the WAL archiver";
-            case "", "lag", "standbys" -> host.isEmpty() ? "the replication lag" : "the lag of " + host;
+            case "", "lag", "standbys", "subscribers" -> host.isEmpty() ? "the replication lag" : "the lag of " + host;
             default -> "the metric " + permission.metric();
         };
     }

@@ -15,6 +15,7 @@ import dev.freno.server.config.ConfigKeys;
 import dev.freno.server.events.EventText;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.http.wire.RequestRejectedException;
+import dev.freno.server.sources.LogicalSlots;
 import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.StoreReport;
@@ -377,6 +378,11 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
         for (LiveStore store : node.stores().allStores()) {
             StoreReport report = node.reports().apply(store.key());
             for (InstanceKey server : report == null ? List.<InstanceKey>of() : serversOfStore(report)) {
+                if (rule.forgetsHost(server, store.key().name()) && report != null && report.isSubscriber(server)) {
+                    return store.key() + " has " + server + " from --subscriber or " + LogicalSlots.KEY
+                            + ", so this changes"
+                            + " nothing there. Remove it at that place, or leave it out with 'freno skip-host'.";
+                }
                 if (rule.forgetsHost(server, store.key().name())
                         && report != null
                         && !report.inventory().controls().canForgetHost(server)) {

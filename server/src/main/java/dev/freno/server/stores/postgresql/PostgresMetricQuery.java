@@ -9,6 +9,7 @@ import dev.freno.server.stores.probe.ActiveSessionAverage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,6 +38,24 @@ sealed interface PostgresMetricQuery {
         public PostgresMetricQuery queryForServer(InstanceKey server) {
             return server.equals(host) ? BuiltInMetric.STANDBYS : this;
         }
+    }
+
+    /** The lag in seconds of the consumers of these logical replication slots, with the defaults of {@code standbys}. */
+    record SubscribersQuery(Set<String> slots) implements PostgresMetricQuery {
+        @Override
+        public MetricDefaults metricDefinition(double lag) {
+            return BuiltInMetric.STANDBYS.metricDefinition(lag);
+        }
+    }
+
+    /** Returns the logical replication slots whose lag these queries measure. */
+    static Set<String> findSubscriberSlots(List<PostgresMetricQuery> queries) {
+        for (PostgresMetricQuery query : queries) {
+            if (query instanceof SubscribersQuery subscribers) {
+                return subscribers.slots();
+            }
+        }
+        return Set.of();
     }
 
     /** The built-in metrics of a PostgreSQL store, with their default thresholds. */

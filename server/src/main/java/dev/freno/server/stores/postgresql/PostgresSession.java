@@ -8,6 +8,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SessionCounter;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.sources.LogicalSlots;
 import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
 import dev.freno.server.stores.postgresql.StandbyLagReader.DisconnectPolicy;
 import dev.freno.server.stores.probe.ActiveSessionAverage;
@@ -88,7 +89,7 @@ final class PostgresSession extends SqlSession {
                     // Aurora's shared storage applies the WAL, so readers have no replay backlog.
                     case BuiltInMetric.UNREPLAYED ->
                         queryNumber(walStatus.isAurora() ? "select 0" : SELF_REPORTED_LAG, askedNanos);
-                    case PostgresMetricQuery.SingleHostStandbysQuery _ ->
+                    case PostgresMetricQuery.SingleHostStandbysQuery _, PostgresMetricQuery.SubscribersQuery _ ->
                         throw new IllegalArgumentException("not a metric of a server");
                     case BuiltInMetric.BUSY -> toBusySessionsReading(connection.query(BUSY), askedNanos);
                     case BuiltInMetric.SLOTS,
@@ -117,6 +118,13 @@ final class PostgresSession extends SqlSession {
     @Override
     public Map<InstanceKey, StandbyOrSlotReading> readStandbyOrSlotMetrics(int metric, long askedNanos)
             throws ServerException {
+        if (queries.get(metric) instanceof PostgresMetricQuery.SubscribersQuery) {
+            return runMetricQuery(
+                    () -> consumersOfCluster
+                            .apply(walStatus.systemIdentifier())
+                            .readSubscriberLags(connection, askedNanos),
+                    failure -> toFailureOfMetric(LogicalSlots.METRIC, failure, askedNanos));
+        }
         if (!(queries.get(metric) instanceof BuiltInMetric named)) {
             return Map.of(); // The only configured host is a standby, so no other standby is measured.
         }
@@ -135,9 +143,14 @@ final class PostgresSession extends SqlSession {
                         readStandbyLags(followers, DisconnectPolicy.HOLDS_UNTIL_SKIPPED, askedNanos);
                     case LAG, UNREPLAYED, BUSY -> throw new IllegalArgumentException(named + " is one of servers");
                 },
-                failure -> Map.of(
-                        new InstanceKey(named.configName(), InstanceKey.NO_PORT),
-                        new StandbyOrSlotReading(failure.toFailedReading(askedNanos), false)));
+                failure -> toFailureOfMetric(named.configName(), failure, askedNanos));
+    }
+
+    private static Map<InstanceKey, StandbyOrSlotReading> toFailureOfMetric(
+            String metric, ServerException failure, long askedNanos) {
+        return Map.of(
+                new InstanceKey(metric, InstanceKey.NO_PORT),
+                new StandbyOrSlotReading(failure.toFailedReading(askedNanos), false));
     }
 
     /**

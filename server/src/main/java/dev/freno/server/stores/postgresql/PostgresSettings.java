@@ -16,6 +16,7 @@ import dev.freno.server.stores.probe.ServerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -67,6 +68,11 @@ record PostgresSettings(
     @Override
     public MetricDefaults metricDefaults(int metricIndex) {
         return queries.get(metricIndex).metricDefinition(lag);
+    }
+
+    @Override
+    public Set<String> subscriberSlots() {
+        return PostgresMetricQuery.findSubscriberSlots(queries);
     }
 
     @Override
@@ -125,8 +131,10 @@ record PostgresSettings(
             TimeSource moments)
             implements DatabaseConnector {
         WalConsumerMonitor walConsumersOfCluster(String cluster) {
-            WalConsumerMonitor consumers =
-                    consumersByCluster.computeIfAbsent(cluster, first -> new WalConsumerMonitor(slotBytes, moments));
+            WalConsumerMonitor consumers = consumersByCluster.computeIfAbsent(
+                    cluster,
+                    first -> new WalConsumerMonitor(
+                            slotBytes, PostgresMetricQuery.findSubscriberSlots(queries), moments));
             consumers.standbyLagReader().useKnownStandbys(savedStandbys.get());
             return consumers;
         }

@@ -6,6 +6,7 @@ import dev.freno.server.config.ConfigSection;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreKind;
 import dev.freno.server.config.TlsSettings;
+import dev.freno.server.sources.LogicalSlots;
 import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +73,19 @@ public final class PostgresStoreKind implements StoreKind {
                     BuiltInMetric.STANDBYS.configName(),
                     store.emptyInheritingSubsection("Metrics", BuiltInMetric.STANDBYS.configName()));
         }
+        if (!readSubscriberSlots(store).isEmpty()) {
+            metrics.putIfAbsent(LogicalSlots.METRIC, store.emptyInheritingSubsection("Metrics", LogicalSlots.METRIC));
+        }
         return metrics;
+    }
+
+    private static Set<String> readSubscriberSlots(ConfigSection store) {
+        return Set.copyOf(store.readList(LogicalSlots.KEY, LogicalSlots::parseName));
+    }
+
+    /** A metric of that name with a query of its own is the user's. */
+    private static boolean isSubscribersMetric(String name, ConfigSection metric) {
+        return name.equals(LogicalSlots.METRIC) && !metric.hasOwnValue("MetricQuery");
     }
 
     /** Returns whether the store finds its primary from a seed, and leaves the standbys to that primary. */
@@ -83,6 +97,7 @@ public final class PostgresStoreKind implements StoreKind {
     private static boolean lacksStandbyLagMetric(Map<String, ConfigSection> metrics) {
         return !metrics.containsKey(BuiltInMetric.STANDBYS.configName())
                 && metrics.entrySet().stream()
+                        .filter(metric -> !isSubscribersMetric(metric.getKey(), metric.getValue()))
                         .map(metric -> readMetricQuery(metric.getKey(), metric.getValue()))
                         .noneMatch(query -> query instanceof BuiltInMetric builtIn && builtIn.isStandbyLag());
     }
@@ -115,6 +130,13 @@ public final class PostgresStoreKind implements StoreKind {
      * Returns a metric's query, and recognises the {@code standbys} metric that is added to a store with a single host.
      */
     private PostgresMetricQuery readMetricQuery(ConfigSection store, String name, ConfigSection metric) {
+        if (isSubscribersMetric(name, metric)) {
+            Set<String> slots = readSubscriberSlots(store);
+            if (slots.isEmpty()) {
+                metric.reportWarning("measures nothing, because " + LogicalSlots.KEY + " names no slot");
+            }
+            return new PostgresMetricQuery.SubscribersQuery(slots);
+        }
         boolean isAdded = name.equals(BuiltInMetric.STANDBYS.configName())
                 && !store.namedSubsections("Metrics", store, null).containsKey(name);
         if (isAdded && discoversOnlyThePrimary(store)) {
@@ -128,6 +150,11 @@ public final class PostgresStoreKind implements StoreKind {
     public DatabaseSettings readSettings(ConfigSection store, Map<String, ConfigSection> metrics) {
         List<PostgresMetricQuery> queries = new ArrayList<>();
         metrics.forEach((name, metric) -> queries.add(readMetricQuery(store, name, metric)));
+        if (!PostgresMetricQuery.findSubscriberSlots(queries).equals(readSubscriberSlots(store))) {
+            store.reportError(
+                    LogicalSlots.KEY,
+                    "adds the metric " + LogicalSlots.METRIC + ": rename your own metric of that name");
+        }
         for (String source : List.of("ProxySQLSettings", "VitessSettings")) {
             if (store.hasOwnValue(source)
                     && !store.subsection(source).keyNames().isEmpty()) {

@@ -18,6 +18,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,6 +143,8 @@ final class WalConsumerMonitor {
     private final double defaultSlotLimitBytes;
     private final SlotRestartLsnAdvancer restartPoints = new SlotRestartLsnAdvancer();
     private final StandbyLagReader standbys;
+    private final SubscriberLagReader subscribers = new SubscriberLagReader();
+    private final Set<String> subscriberSlots;
     private final TimeSource moments;
     private final Map<String, SlotProgress> progress = new HashMap<>();
     /**
@@ -161,9 +164,13 @@ final class WalConsumerMonitor {
      */
     private record SlotProgress(String confirmed, long atNanos, double retainedBytes) {}
 
-    /** @param defaultSlotLimitBytes the bytes of WAL that a slot may retain if {@code max_slot_wal_keep_size} sets no limit */
-    WalConsumerMonitor(double defaultSlotLimitBytes, TimeSource moments) {
+    /**
+     * @param defaultSlotLimitBytes the bytes of WAL that a slot may retain if {@code max_slot_wal_keep_size} sets no limit
+     * @param subscriberSlots the logical slots whose consumers count as replicas, and so never as abandoned
+     */
+    WalConsumerMonitor(double defaultSlotLimitBytes, Set<String> subscriberSlots, TimeSource moments) {
         this.defaultSlotLimitBytes = defaultSlotLimitBytes;
+        this.subscriberSlots = subscriberSlots;
         this.standbys = new StandbyLagReader(moments);
         this.moments = moments;
     }
@@ -172,12 +179,18 @@ final class WalConsumerMonitor {
         return standbys;
     }
 
+    Map<InstanceKey, StandbyOrSlotReading> readSubscriberLags(SqlConnection primary, long askedNanos)
+            throws SQLException {
+        return subscribers.queryLags(primary, subscriberSlots, askedNanos);
+    }
+
     /**
      * Inherits the recorded progress of replication slots, standbys and the archiver from before a configuration
      * reload.
      */
     synchronized void inheritStateFrom(WalConsumerMonitor before) {
         standbys.inheritStateFrom(before.standbys);
+        subscribers.inheritStateFrom(before.subscribers);
         synchronized (before) {
             progress.putAll(before.progress);
             archived = before.archived;
@@ -221,11 +234,13 @@ final class WalConsumerMonitor {
     private StandbyOrSlotReading toSlotReading(@Nullable Object[] slot, long askedNanos) {
         String name = String.valueOf(slot[0]);
         String status = String.valueOf(slot[2]);
+        boolean isSubscriber = subscriberSlots.contains(name);
         if (status.equals("lost") || status.equals("unused")) {
             boolean isLost = status.equals("lost");
             String note = isLost ? "is lost: its consumer must be resynchronized" : "was never used";
             return new StandbyOrSlotReading(
-                    new Value(0, askedNanos, false, new ReadingExplanation(note, KnownProblem.SLOT_UNREAD)), isLost);
+                    new Value(0, askedNanos, false, new ReadingExplanation(note, KnownProblem.SLOT_UNREAD)),
+                    isLost && !isSubscriber);
         }
         double retainedBytes = Math.max(0, parseNumber(slot[3]));
         double safeWalBytes = parseNumber(slot[4]);
@@ -250,7 +265,7 @@ final class WalConsumerMonitor {
         // A disconnected consumer confirms nothing, so the slot's inactive time counts as time without progress.
         double inactiveSeconds = isConnected ? 0 : parseNumber(slot[6]);
         double seconds = Double.isNaN(inactiveSeconds) ? observedSeconds : Math.max(observedSeconds, inactiveSeconds);
-        boolean isAbandoned = seconds >= ABANDONED_AFTER.toSeconds();
+        boolean isAbandoned = !isSubscriber && seconds >= ABANDONED_AFTER.toSeconds();
         String note = left + "; its consumer is " + (isConnected ? "connected" : "not connected");
         if (isConnected && seconds < STALLED_AFTER.toSeconds()) {
             note += !keepsUp
@@ -258,7 +273,7 @@ final class WalConsumerMonitor {
                     : retainedBytes - unconfirmedBytes > KEEPING_UP_BYTES
                             ? " and is nearly caught up: an open transaction may retain the WAL"
                             : "";
-        } else {
+        } else if (!isSubscriber) {
             double growth = observedSeconds < 1 ? 0 : (retainedBytes - last.retainedBytes) / observedSeconds;
             note += (isConnected ? " and" : ",") + " has confirmed nothing for " + formatDuration(seconds)
                     + (!isAbandoned

@@ -5,6 +5,7 @@ import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.sources.LogicalSlots;
 import dev.freno.server.topology.ReportedReplicas;
 import dev.freno.server.topology.ServerStatus;
 import dev.freno.server.topology.ServerStatus.SourceChannel;
@@ -33,16 +34,17 @@ final class WalStatusReader {
                     + " pg_current_snapshot() where not pg_is_in_recovery()";
 
     /**
-     * Reads a primary's rarely changing values: its timeline, {@code wal_writer_delay}, and the number of physical
-     * standbys. That number is 0 if the account may not see other sessions.
+     * Reads a primary's rarely changing values: its timeline, {@code wal_writer_delay}, the number of physical
+     * standbys, and its logical slots. The number is 0 if the account may not see other sessions.
      */
     private static final String PRIMARY_SETTINGS = """
             select ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int,
               extract(epoch from current_setting('wal_writer_delay')::interval) * 1000000000,
               (select count(*) from pg_stat_replication
-                where replay_lsn is not null and pid in (select pid from pg_stat_activity where datid is null))
+                where replay_lsn is not null and pid in (select pid from pg_stat_activity where datid is null)),
+              (%s)
             where not pg_is_in_recovery()
-            """;
+            """.formatted(LogicalSlots.LIST);
 
     private static final Duration PRIMARY_SETTINGS_INTERVAL = Duration.ofSeconds(10);
 
@@ -67,7 +69,7 @@ final class WalStatusReader {
     private final ReplayDelayFinder replay;
     private String cluster = "";
     private String id = "";
-    /** The primary's cached timeline, {@code wal_writer_delay} and number of standbys; null on a standby. */
+    /** The cached row of {@link #PRIMARY_SETTINGS}; null on a standby. */
     private @Nullable Object @Nullable [] cachedPrimarySettings;
 
     private long primarySettingsNanos;
@@ -175,7 +177,8 @@ final class WalStatusReader {
         Timeline term = new Timeline(true, position.timeline(), cluster);
         return new ServerStatus(
                         id, List.of(), position, false, readOnlyState.toExplanation(), null, term, written, null)
-                .withReplicas(ReportedReplicas.ofCount((int) parseLong(primarySettings[2])));
+                .withReplicas(ReportedReplicas.ofCount((int) parseLong(primarySettings[2]))
+                        .withLogicalSlots(LogicalSlots.parseList(String.valueOf(primarySettings[3]))));
     }
 
     private @Nullable Object @Nullable [] queryFirstRow(String sql) throws SQLException {

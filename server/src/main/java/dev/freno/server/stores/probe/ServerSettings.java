@@ -9,6 +9,7 @@ import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.ServerLoginProvider;
 import dev.freno.server.sources.KnownStandbys;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,11 @@ public interface ServerSettings extends DatabaseSettings {
     /** Returns the configured address of the primary; null if the primary is found from the replication status. */
     default @Nullable InstanceKey primary() {
         return null;
+    }
+
+    /** Returns the logical replication slots of PostgreSQL whose lag the store measures. */
+    default Set<String> subscriberSlots() {
+        return Set.of();
     }
 
     /** Returns whether the metric at this index applies only while none of the store's replicas counts. */

@@ -14,6 +14,7 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
+import dev.freno.server.sources.LogicalSlots;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
@@ -201,18 +202,26 @@ public record StoreReport(
     /**
      * Returns the metric that holds the store's jobs as a rule. That is the first metric, unless it is only watched, or
      * is the lag of a store whose only host is the primary. Then it is the next one, preferably in the same unit, such as
-     * {@code standbys} on PostgreSQL.
+     * {@code standbys} on PostgreSQL, or {@code subscribers} if there are no standbys.
      */
     public MetricSpec mainMetric() {
         List<MetricSpec> metrics = state.spec().metrics();
         List<MetricSpec> holding = metrics.stream()
                 .filter(metric -> !metric.watchOnly() && !isLagOfPrimaryAlone(metric))
                 .toList();
+        boolean hasReportedReplicas = holding.stream().anyMatch(this::hasReportedReplicas);
         return holding.stream()
+                .filter(metric -> !hasReportedReplicas || !metric.isStandbyLag() || hasReportedReplicas(metric))
                 .filter(metric ->
                         Objects.equals(metric.unit(), metrics.getFirst().unit()))
                 .findFirst()
                 .orElse(holding.isEmpty() ? metrics.getFirst() : holding.getFirst());
+    }
+
+    private boolean hasReportedReplicas(MetricSpec metric) {
+        return metric.isStandbyLag()
+                && hosts.get(state.spec().metrics().indexOf(metric)).stream()
+                        .anyMatch(reading -> reading.host().port() == InstanceKey.NO_PORT);
     }
 
     private boolean isLagOfPrimaryAlone(MetricSpec metric) {
@@ -255,5 +264,14 @@ public record StoreReport(
         return metricIndex < failingSinceNanos.size()
                 ? failingSinceNanos.get(metricIndex).get(host)
                 : null;
+    }
+
+    /** Returns whether a host is the replication slot of a logical subscriber that counts as a replica. */
+    public boolean isSubscriber(InstanceKey host) {
+        return host.port() == InstanceKey.NO_PORT
+                && state.spec().metrics().stream()
+                        .anyMatch(metric -> metric.isStandbyLag()
+                                && metric.name().equals(LogicalSlots.METRIC)
+                                && hostReading(metric, host) != null);
     }
 }

@@ -22,6 +22,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,8 @@ class SlotsAndArchiverIT {
     private static SqlConnection monitor;
     private static SqlConnection plain;
 
-    private final WalConsumerMonitor followers = new WalConsumerMonitor(10e9, () -> new Moment(System.nanoTime(), 0));
+    private final WalConsumerMonitor followers =
+            new WalConsumerMonitor(10e9, Set.of(), () -> new Moment(System.nanoTime(), 0));
 
     @BeforeAll
     static void start() throws ServerException {

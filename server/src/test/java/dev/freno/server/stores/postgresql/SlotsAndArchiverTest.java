@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,7 @@ class SlotsAndArchiverTest {
     private static final long NOON = Duration.ofHours(12).toMillis();
     private static final String ROOM = "3000000000";
 
-    private final WalConsumerMonitor followers = new WalConsumerMonitor(10e9, () -> new Moment(START, NOON));
+    private final WalConsumerMonitor followers = new WalConsumerMonitor(10e9, Set.of(), () -> new Moment(START, NOON));
 
     private static QueryResult rows(@Nullable Object... cells) {
         List<@Nullable Object[]> rows = new ArrayList<>();
@@ -267,5 +268,20 @@ class SlotsAndArchiverTest {
                 START + Duration.ofMinutes(12).toNanos());
 
         assertThat(value(later.values().iterator().next())).isZero();
+    }
+
+    /** Regression: a job destroyed the slot of a subscriber that was down for more than ten minutes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"reserved", "lost"})
+    void slotOfANamedSubscriberIsNeverAbandoned(String status) {
+        WalConsumerMonitor monitor = new WalConsumerMonitor(10e9, Set.of("orders"), () -> new Moment(START, NOON));
+        QueryResult inactiveForADay = rows("orders", "f", status, "1000000000", ROOM, "0", "86400", "0/1");
+
+        assertThat(monitor.readReplicationSlots(inactiveForADay, START).values())
+                .singleElement()
+                .satisfies(slot -> {
+                    assertThat(slot.isAbandoned()).isFalse();
+                    assertThat(text(slot)).doesNotContain("can hold jobs until");
+                });
     }
 }

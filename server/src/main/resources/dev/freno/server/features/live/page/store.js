@@ -21,8 +21,10 @@ export default function view(state, { name, query, go }) {
   const fixed = given('from', state.now), end = given('to', fixed + day) || Infinity, minutes = +(query.get('last') ?? 60)
   // If a PostgreSQL primary reports the lag of its standbys, the first metric has only that primary.
   const hasStandbys = [...current().hosts, ...current().followers ?? []].some(host => host.name.startsWith('standby.'))
+  const hasSubscribers = current().metric === 'subscribers' ||
+    (current().followers ?? []).some(host => host.name.startsWith('slot.') && host.unit === 's' && !host.failure)
   // Else the one because of which it refuses: who comes here wants to know why.
-  const metric = query.get('metric') ?? (words.refuses(current()) ? current().metric : hasStandbys ? 'standbys' : null)
+  const metric = query.get('metric') ?? (words.refuses(current()) ? current().metric : hasStandbys ? 'standbys' : hasSubscribers ? 'subscribers' : null)
   const range = () => fixed ? [fixed, Math.min(end, state.now)] : [state.now - minutes * minute, state.now]
   const last = minutes => `${words.toStore(name)}?last=${minutes}`
   const open = (from, to) => go(to < state.now ? words.toStore(name, from, to) : last(Math.round((to - from) / minute)))

@@ -210,7 +210,12 @@ sub _take_turns {
     }
 
     # A store can fall behind while the tool waits for the next store.
-    return $self->_first_refusal( grep { _now() > ( $allowed_at{$_} // 0 ) + SECONDS_VALID } @{ $self->{stores} } );
+    my $refusal =
+      $self->_first_refusal( grep { _now() > ( $allowed_at{$_} // 0 ) + SECONDS_VALID } @{ $self->{stores} } );
+
+    # With Foresight, a store that paces its jobs often refuses a plain check for a moment. The tool keeps its turns.
+    $refusal->{Reason} = 'NO_TURN' if $refusal && ( $refusal->{Reason} || '' ) eq 'THRESHOLD_AHEAD';
+    return $refusal;
 }
 
 # Ends the turns that the tool holds, so that other workers need not wait for them. Never fails.

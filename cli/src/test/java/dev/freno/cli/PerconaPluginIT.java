@@ -61,6 +61,13 @@ class PerconaPluginIT {
                 .isEqualTo("freno: archiver has had no turn on main1 for 30 seconds");
     }
 
+    /** Regression: after its turn on the second store, the tool slept for a second if Foresight held the first store. */
+    @Test
+    void foresightOnAStoreThatHasGivenItsTurnIsNormalPacing() {
+        assertThat(printedByTwoWaits("", "main1,main2", "OK OK THRESHOLD_AHEAD THRESHOLD_AHEAD"))
+                .isEmpty();
+    }
+
     @Test
     void shorterWaitsForTurnsPrintNothing() {
         assertThat(printedByTwoWaits("", "main1", ("NO_TURN ".repeat(9) + "OK ").repeat(2)))

@@ -1,0 +1,143 @@
+package dev.freno.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.ChildProcess;
+import dev.freno.lab.DatabaseAccount;
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.NeedsProgram;
+import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.Program;
+import dev.freno.lab.SharedTestCluster;
+import dev.freno.lab.TestClusterConfig;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the import recipes of {@code docs/tools.md}: loads a CSV file, dumps that table, and loads the dump. */
+@NeedsProgram(Program.PYTHON)
+class DocumentedImportsIT {
+    private static final int ROWS = 1000;
+
+    /** Nearly all line breaks of the file are inside values, so a split at an arbitrary line would break a row. */
+    private static final String NOTE = "a \"größe\", 'b'; \\n\\\r\n\n".repeat(25);
+
+    private static final String CREATE_TABLE = "create table orders (id int primary key, note text, note_in_hex text)";
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void writeFiles() throws IOException {
+        Files.copy(FrenoProcess.PROJECT.resolve("examples/load_csv.py"), directory.resolve("load_csv.py"));
+        String values = ",\"" + NOTE.replace("\"", "\"\"") + "\","
+                + HexFormat.of().formatHex(NOTE.getBytes(StandardCharsets.UTF_8));
+        Files.writeString(
+                directory.resolve("orders.csv"),
+                IntStream.range(0, ROWS)
+                        .mapToObj(id -> id + values)
+                        .collect(Collectors.joining("\n", "id,note,note_in_hex\n", "")));
+    }
+
+    @Test
+    @NeedsProgram(Program.MYSQL_CLIENT)
+    void mySqlRecipesKeepEveryValue() throws IOException {
+        MariaDbTestServer server = SharedTestCluster.cluster().primary();
+        DatabaseAccount user = SharedTestCluster.cluster().rootUser();
+        Files.writeString(
+                directory.resolve(".my.cnf"),
+                "[client]\nprotocol=tcp\nhost=%s\nport=%d\nuser=%s\npassword=%s\n"
+                        .formatted(server.host(), server.port(), user.name(), user.password()));
+        server.execute("create database from_csv character set utf8mb4", "create database from_dump");
+        try {
+            List<String> output = runScript(
+                    "mysql from_csv -e '" + CREATE_TABLE + "'",
+                    csvRecipe("LOAD DATA"),
+                    dumpRecipe("mysqldump"),
+                    "mysql -N from_dump -e 'select count(*) from orders where hex(note) = upper(note_in_hex)'");
+
+            assertThat(output).containsExactly("" + ROWS);
+            assertThat(Files.readString(directory.resolve("dump.sql")))
+                    .doesNotContainIgnoringCase("LOCK TABLES", "autocommit");
+        } finally {
+            server.execute("drop database from_csv", "drop database from_dump");
+        }
+    }
+
+    @Test
+    @NeedsProgram({Program.POSTGRES, Program.PSQL})
+    void postgresRecipesKeepEveryValue() throws IOException {
+        try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0))) {
+            lab.primary().execute("create database from_csv", "create database from_dump");
+
+            List<String> output = runScript(
+                    // pg_dump refuses a server that is newer than itself.
+                    "PATH=" + lab.primary().queryText("select setting from pg_config where name = 'BINDIR'") + ":$PATH",
+                    "export PGCLIENTENCODING=UTF8 PGHOST=%s PGPORT=%d PGUSER=%s PGPASSWORD=%s"
+                            .formatted(
+                                    lab.primary().host(),
+                                    lab.primary().port(),
+                                    lab.rootUser().name(),
+                                    lab.rootUser().password()),
+                    "psql -c '" + CREATE_TABLE + "' from_csv",
+                    csvRecipe("COPY orders"),
+                    dumpRecipe("pg_dump"),
+                    "psql -Atc \"select count(*) from orders where convert_to(note, 'UTF8') = decode(note_in_hex, 'hex')\" from_dump");
+
+            assertThat(output).endsWith("" + ROWS);
+        }
+    }
+
+    @Test
+    void csvScriptLoadsSeveralChunksAndStopsAtTheFirstError() throws IOException {
+        List<String> output = runScript(
+                "python3 load_csv.py import main1 sh -c 'mkdir once 2>/dev/null && wc -l || exit 7' <orders.csv 2>&1 || echo $?");
+
+        assertThat(output).hasSize(3).endsWith("Loaded " + output.getFirst() + " lines of the input.", "7");
+    }
+
+    @Test
+    void csvScriptRefusesAnUnclosedQuotationMark() throws IOException {
+        assertThat(runScript("echo '1,5\" disk' | python3 load_csv.py import main1 cat 2>/dev/null || echo refused"))
+                .containsExactly("refused");
+    }
+
+    private static String csvRecipe(String marker) throws IOException {
+        return findRecipe(marker).replace("shop", "from_csv");
+    }
+
+    private static String dumpRecipe(String marker) throws IOException {
+        return findRecipe(marker).replace("old_shop", "from_csv").replace("shop", "from_dump");
+    }
+
+    private static String findRecipe(String marker) throws IOException {
+        return DocumentedCommandsIT.blocks().stream()
+                .filter(block -> block.page().equals("tools.md") && block.text().contains(marker))
+                .findFirst()
+                .orElseThrow()
+                .text();
+    }
+
+    private List<String> runScript(String... commands) throws IOException {
+        ClientScriptRunner runner = ClientScriptRunner.withLongTimeouts(directory);
+        try (ConnectionCountingFreno node = ConnectionCountingFreno.keepingConnections();
+                ChildProcess script = runner.start(
+                        "import",
+                        "sh",
+                        "set -e\n" + String.join("\n", commands).replace("main1", "turns"),
+                        List.of("FRENO_URL=" + node.url()))) {
+            assertThat(script.awaitSuccessfulExit(NodeUnderTest.SOON))
+                    .as(script::logTail)
+                    .isTrue();
+            return runner.readOutputLines("import");
+        }
+    }
+}

@@ -1,6 +1,7 @@
 package dev.freno.demo;
 
 import dev.freno.bench.Bench;
+import dev.freno.bench.workers.InsertScenes;
 import dev.freno.bench.workers.RunResult;
 import dev.freno.bench.workers.Scene;
 import dev.freno.bench.workers.SceneRun;
@@ -26,9 +27,8 @@ final class Demo implements AutoCloseable {
     static final String COMMAND = System.getProperty("freno.command", "freno");
 
     private static final String MARIADB_INTRODUCTION = """
-        Eight workers write to a real MariaDB primary, faster than its replica applies.
-        To imitate heavy chunks on a large server, each UPDATE sleeps for 20 ms. The
-        primary runs the chunks side by side, and the replica one after the other.
+        Eight workers insert real rows into a MariaDB primary, in chunks of 10 kB.
+        The replica's link carries 500 kB a second, and the workers write much more.
         """;
 
     private static final String POSTGRESQL_INTRODUCTION = """
@@ -47,7 +47,7 @@ final class Demo implements AutoCloseable {
         this.port = port;
         (postgresql ? POSTGRESQL_INTRODUCTION : MARIADB_INTRODUCTION).lines().forEach(terminal::printLine);
         terminal.printLine("Starting the servers on this machine. The three runs take about a minute.");
-        scene = Scenes.find(postgresql ? "postgresql-rows-8" : "8").orElseThrow();
+        scene = postgresql ? Scenes.find("postgresql-rows-8").orElseThrow() : InsertScenes.SMALL;
         testbed = scene.servers().start(Path.of("/"));
     }
 

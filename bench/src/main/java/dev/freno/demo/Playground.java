@@ -58,7 +58,7 @@ record Playground(Terminal terminal, Testbed testbed, Scene scene, int port) {
             for (long round = 0; round < length.dividedBy(WRITE_INTERVAL); round++) {
                 for (String app : List.of("archiver", "backfill:users")) {
                     if (freno.isWritable(app, store)) {
-                        statement.executeUpdate("update items set a = a + 1 where id = 1");
+                        statement.executeUpdate("update beat set nanos = nanos + 1 where id = 1");
                     }
                 }
                 Thread.sleep(WRITE_INTERVAL);

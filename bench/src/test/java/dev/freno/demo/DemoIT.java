@@ -31,7 +31,7 @@ class DemoIT {
                 .as(out)
                 .isLessThan(findWorstLag(DemoStep.PLAIN_CHECKS, out))
                 .isLessThan(findWorstLag(DemoStep.WITHOUT_FRENO, out));
-        assertThat(out).contains("To imitate heavy chunks", "demo --keep");
+        assertThat(out).contains("insert real rows", "demo --keep");
         assertThat(chart).content().contains("up to " + lagWithTurns + " s behind");
     }
 }

@@ -556,6 +556,35 @@
       </build>
     </profile>
     <profile>
+      <!-- -Dit.test=NAME runs no unit tests, and passes over the modules that have no such test. -->
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+        <!-- Matches no class. A -Dtest on the command line overrides it. -->
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dtest=NAME runs no integration tests, and passes over the modules that have no such test. -->
+      <id>named-unit-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <it.test>none</it.test>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
       <!-- Also the slow tests. -->
       <id>slow</id>
       <properties>
@@ -581,6 +610,7 @@
       <id>mysql</id>
       <properties>
         <groups>mysql</groups>
+        <invoker.skip>true</invoker.skip>
         <excludedGroups/>
       </properties>
       <build>

@@ -9,12 +9,11 @@ require "securerandom"
 #
 #   permission = Freno::Permission.new("archiver", "main1")
 #   chunks.each do |chunk|
-#     permission.wait
-#     delete(chunk)
+#     permission.turn { delete(chunk) }
 #   end
 #
 # FRENO_URL says where freno answers, http://localhost:9777 without it; commas divide the nodes of a group.
-# FRENO_TOKEN is for nodes that want a login.
+# With FRENO_URL=off, as in tests, the job writes without asking. FRENO_TOKEN is for nodes that want a login.
 module Freno
   VERSION = "1.6.0"
 
@@ -24,29 +23,202 @@ module Freno
   # The app has been refused for longest_hold seconds. A worker of a queue should put its task back.
   class Held < NotPermitted; end
 
+  # The monotonic time in seconds.
+  module Clock
+    private
+
+    def now
+      Process.clock_gettime(Process::CLOCK_MONOTONIC)
+    end
+  end
+
   # Asks whether an app may write to a store, such as main1, or with its type, mysql/main1 or postgresql/orders.
-  # Threads can share it. Each thread or fiber is a worker that takes its own turns.
+  # With an array of stores, all of them must allow each write.
+  # Threads can share a Permission. Each thread or fiber is a worker that takes its own turns.
   class Permission
+    include Clock
+
+    # After longest_wait, in seconds, a wait raises NotPermitted. With low_priority, other apps go first.
+    # After longest_hold seconds of refusals, a wait raises Held. Waiting for a turn does not count as a refusal.
+    def initialize(app, store, longest_wait: Float::INFINITY, longest_hold: Float::INFINITY, low_priority: false)
+      @stores = Array(store).map { |name| Store.new(app, name, low_priority) }
+      raise ArgumentError, "freno: an app and a store need a name" if @stores.empty?
+
+      @longest_wait = longest_wait
+      @longest_hold = longest_hold
+    end
+
+    # Waits for a turn, runs the block, ends the turn, and returns the block's value. Call it outside of transactions:
+    # they would keep their locks during the wait.
+    def turn
+      began = now
+      enclosing = worker.block_stores
+      wait
+      worker.block_stores = enclosing + @stores
+      yield
+    ensure
+      worker.block_stores = enclosing if enclosing
+      @stores.each { |store| turn_on(store).leave_block(began) }
+    end
+
+    # Ends this worker's previous turn, and returns when the worker may write its next chunk, also to the stores of the
+    # enclosing blocks.
+    def wait
+      # All workers take their turns in the same order, so that two workers cannot block each other.
+      stores = (@stores + worker.block_stores).uniq(&:key).sort_by(&:key)
+      stores.each { |store| turn_on(store).unpark }
+      take_turns(stores) unless stores.all? { |store| turn_on(store).reusable_for?(store) }
+      nil
+    end
+
+    # Ends this worker's turn, if it holds one, so that other workers need not wait for it. Never fails.
+    def end_turn
+      end_turns(@stores.select { |store| turn_on(store).from?(store) })
+      nil
+    end
+
+    # Neither waits nor takes a turn. nil if the app may write now, else the seconds after which to ask again.
+    def retry_after
+      @stores.lazy.filter_map(&:retry_after).first
+    end
+
+    private
+
+    # Thread#[] is local to the fiber. A forked child is a new worker.
+    def worker
+      current = Thread.current[:freno_worker]
+      return current if current&.pid == Process.pid
+
+      Thread.current[:freno_worker] = Worker.new(Process.pid, SecureRandom.hex(8), {}, [])
+    end
+
+    def turn_on(store)
+      current = worker
+      current.turns_by_store[store.key] ||= Turn.new(current.id)
+    end
+
+    def end_turns(stores)
+      stores.each { |store| turn_on(store).finish }
+    end
+
+    def take_turns(stores)
+      limit = now + @longest_wait
+      end_turns(stores) until (is_permitted = try_all_stores(stores, limit))
+    ensure
+      end_turns(stores) unless is_permitted
+    end
+
+    # Returns false if a store has refused writes while the worker had a turn on another store.
+    def try_all_stores(stores, limit)
+      stores.each_with_index do |store, index|
+        turn = turn_on(store)
+        next if turn.permitted_at && !@stores.include?(store)
+
+        end_turns(stores.drop(index + 1))
+        store.take_turn(turn, limit, @longest_hold) { end_turns(stores) } # a refusal can last for hours
+        turn.permitted_at = now
+      end
+      stores.one? || stores.all? { |store| store.confirm_turn(turn_on(store)) }
+    end
+  end
+
+  # A thread or fiber. block_stores are the stores of its open blocks.
+  Worker = Struct.new(:pid, :id, :turns_by_store, :block_stores)
+
+  # A worker's latest turn on one store.
+  class Turn
+    include Clock
+
+    SECONDS_BETWEEN_ROWS = 0.005 # blocks that follow each other this closely are a loop over rows
+
+    attr_reader :worker_id
+    attr_accessor :permitted_at # is also set by a permission that is no turn
+
+    at_exit { Thread.list.each { |thread| thread.join(1) if thread.name == "freno-idle" } }
+
+    def initialize(worker_id)
+      @worker_id = worker_id
+      @mutex = Mutex.new # keeps the end of a parked turn from overtaking the request for the next turn
+      @store = @permitted_at = @timer = nil
+      @reusable_until = @block_ended = -Float::INFINITY
+      @is_parked = false
+    end
+
+    # The store is nil unless the node may count this turn as running.
+    def record(store, reuse_seconds = 0)
+      @store = store
+      @reusable_until = now + reuse_seconds
+    end
+
+    def from?(store)
+      @store&.app == store.app
+    end
+
+    def reusable_for?(store)
+      from?(store) && now < @reusable_until
+    end
+
+    def finish
+      store = @store
+      @store = @permitted_at = nil
+      store&.send_done(@worker_id)
+    end
+
+    # A tight loop of short blocks keeps its turn, to save two requests a row.
+    def leave_block(began)
+      is_loop = began - @block_ended < SECONDS_BETWEEN_ROWS
+      is_loop && @store && now < @reusable_until ? park : finish
+      @block_ended = now
+    end
+
+    def unpark
+      @mutex.synchronize { @is_parked = false } if @is_parked
+    end
+
+    private
+
+    # Ends the turn soon, unless its worker waits again.
+    def park
+      @mutex.synchronize do
+        @block_ended = now
+        @is_parked = true
+        @timer ||= Thread.new { finish_when_idle }.tap { |thread| thread.name = "freno-idle" }
+      end
+    rescue ThreadError # Ruby is exiting
+      finish
+    end
+
+    def finish_when_idle
+      sleep(2 * SECONDS_BETWEEN_ROWS) while now - @block_ended < SECONDS_BETWEEN_ROWS
+      @mutex.synchronize do
+        finish if @is_parked
+        @timer = nil
+      end
+    end
+  end
+
+  # Sends the checks of one app for one store, and reports why the app waits.
+  class Store
+    include Clock
+
     SECONDS_TO_ANSWER = 2
     SECONDS_PER_QUESTION = 3
     SECONDS_TO_END_TURN = 0.5
     SECONDS_BETWEEN_TURN_REQUESTS = 0.05 # prevents a busy loop if a node answers NO_TURN without waiting
-    SECONDS_BETWEEN_ROWS = 0.005 # blocks that follow each other this closely are a loop over rows
+    SECONDS_FRESH = 0.1 # if another store delays a worker for longer, a plain check must confirm the worker's turn
+    SECONDS_TO_REPORT_NO_TURN = 30
     # A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
     SECONDS_TO_REPEAT_RULE = 30
     WRONG_REQUEST = [400, 401, 403].freeze
     Answer = Struct.new(:status, :retry_after, :body, :seconds_valid)
-    # A worker has at most one turn on each store. A turn's check is nil once the turn has ended.
-    Worker = Struct.new(:pid, :id, :turns_by_store)
-    Turn = Struct.new(:check, :reusable_until, :block_ended)
+    # Prints each message at its first lookup.
+    WARNED = Hash.new { |warned, message| warn(warned[message] = message) }
     # Idle connections, by process: after a fork, a child must not use those of its parent.
     IDLE = Hash.new { |idle, key| idle[key] = [] }
-    private_constant :SECONDS_TO_ANSWER, :SECONDS_PER_QUESTION, :SECONDS_TO_END_TURN, :SECONDS_BETWEEN_TURN_REQUESTS,
-                     :SECONDS_BETWEEN_ROWS, :SECONDS_TO_REPEAT_RULE, :WRONG_REQUEST, :Answer, :Worker, :Turn, :IDLE
 
-    # After longest_wait, in seconds, #wait raises NotPermitted. With low_priority, other apps go first.
-    # After longest_hold seconds of refusals, #wait raises Held. Waiting for a turn does not count as a refusal.
-    def initialize(app, store, longest_wait: Float::INFINITY, longest_hold: Float::INFINITY, low_priority: false)
+    attr_reader :app, :key
+
+    def initialize(app, store, low_priority)
       names = store.include?("/") ? store.split("/", -1) : ["mysql", store]
       raise ArgumentError, "freno: an app and a store need a name" if app.empty? || store.empty?
       raise ArgumentError, "freno: an app's name has no slash: '#{app}'" if app.include?("/")
@@ -56,42 +228,40 @@ module Freno
 
       @app = app
       @store = store
-      @longest_wait = longest_wait
-      @longest_hold = longest_hold
+      @key = names.join("/")
       @check = check_path(app, *names)
       urls = ENV.fetch("FRENO_URL", "").split(",").map(&:strip).reject(&:empty?)
-      @nodes = (urls.empty? ? ["http://localhost:9777"] : urls).map { |address| node(address) }
+      @is_off = ENV.fetch("FRENO_URL", "").strip == "off"
+      @nodes = (urls.empty? ? ["http://localhost:9777"] : urls).map { |address| node(address) } unless @is_off
+      @no_turn_since = nil # infinite once the lack of turns has been reported
       @priority = low_priority ? ["p=low"] : []
       @valid_until = 0
-      @gets_turns = true # false while freno answers a request for a turn with a plain permission
+      @gets_turns = !@is_off # false while freno answers a request for a turn with a plain permission
       @understood = false
       @told = nil
       @told_rule = nil
       @last_allowed = -Float::INFINITY
     end
 
-    # Ends this worker's previous turn, and returns when the worker may write its next chunk. Call it outside of
-    # transactions: they would keep their locks meanwhile.
-    def wait
-      return if reusable_turn?
-
-      limit = now + @longest_wait
+    # Returns when the worker may write. Yields after each refusal other than NO_TURN.
+    def take_turn(turn, limit, longest_hold)
       held_since = now
       is_first = true
       while (asked = now) < limit
         seconds = [SECONDS_PER_QUESTION, limit - asked].min
-        refusal = ask_for_turn(seconds)
+        refusal = ask_for_turn(turn, seconds)
         unless refusal
-          tell(nil) if !is_first || @longest_hold.finite? # an earlier call may have ended with Held
+          tell(nil) if !is_first || longest_hold.finite? # an earlier call may have ended with Held
           return
         end
 
+        yield unless refusal.body["Reason"] == "NO_TURN"
         # A first refusal that comes early is retried at once, perhaps on the next node.
         pause_after(refusal, asked, limit) unless is_first && now - asked < seconds
         is_first = false
         if refusal.body["Reason"] == "NO_TURN"
           held_since = now
-        elsif now - held_since >= @longest_hold
+        elsif now - held_since >= longest_hold
           raise Held, sentence(refusal)
         end
       end
@@ -101,26 +271,15 @@ module Freno
       tell(nil)
     end
 
-    # Waits, runs the block, ends the turn, and returns the block's value. A tight loop of short blocks shares one turn.
-    def turn
-      is_loop = now - latest_turn.block_ended < SECONDS_BETWEEN_ROWS
-      wait
-      yield
-    ensure
-      end_turn unless is_loop && reusable_turn?
-      latest_turn.block_ended = now
+    # Returns whether the worker may still write, after it has waited for another store.
+    def confirm_turn(turn)
+      turn.permitted_at && (now - turn.permitted_at < SECONDS_FRESH || !check_plainly)
     end
 
-    # Ends this worker's turn, if it holds one, so that other workers need not wait for it. Never fails.
-    def end_turn
-      return unless latest_turn.check == @check
-
-      latest_turn.check = nil
-      get(@nodes.first, "#{@check}?worker=#{worker.id}&done", SECONDS_TO_END_TURN)
-      nil
+    def send_done(worker_id)
+      get(@nodes.first, "#{@check}?worker=#{worker_id}&done", SECONDS_TO_END_TURN)
     end
 
-    # Neither waits nor takes a turn. nil if the app may write now, else the seconds after which to ask again.
     def retry_after
       refusal = check_plainly
       tell(refusal)
@@ -128,10 +287,6 @@ module Freno
     end
 
     private
-
-    def now
-      Process.clock_gettime(Process::CLOCK_MONOTONIC)
-    end
 
     def check_path(*names)
       ["/check", *names.map { |name| ERB::Util.url_encode(name) }].join("/")
@@ -148,22 +303,6 @@ module Freno
       raise ArgumentError, problem, cause: nil # which would show the login
     end
 
-    # Thread#[] is local to the fiber. A forked child is a new worker.
-    def worker
-      current = Thread.current[:freno_worker]
-      return current if current&.pid == Process.pid
-
-      Thread.current[:freno_worker] = Worker.new(Process.pid, SecureRandom.hex(8), {})
-    end
-
-    def latest_turn
-      worker.turns_by_store[@store] ||= Turn.new(nil, 0, 0)
-    end
-
-    def reusable_turn?
-      latest_turn.check == @check && now < latest_turn.reusable_until
-    end
-
     # Reports a refusal, and limits the rate of requests where freno answers at once.
     def pause_after(refusal, asked, limit)
       lacks_turn = refusal.body["Reason"] == "NO_TURN"
@@ -173,25 +312,41 @@ module Freno
     end
 
     # nil if this worker may write, else the refusal.
-    def ask_for_turn(wait)
-      return if !@gets_turns && now < @valid_until
+    def ask_for_turn(turn, wait)
+      return if !@gets_turns && plain_permission?
 
-      latest_turn.check = nil
-      answer = ask(["worker=#{worker.id}", "wait=#{(wait * 1000).ceil}ms"], wait)
+      asked = now
+      turn.record(self) # if the request is interrupted, the node may have granted the turn
+      answer = ask(["worker=#{turn.worker_id}", "wait=#{(wait * 1000).ceil}ms"], wait)
+      reuse_millis = answer.body["TurnReuseMillis"]
+      is_turn = answer.status == 200 && reuse_millis.is_a?(Numeric)
+      is_turn ? turn.record(self, reuse_millis / 1e3) : turn.record(nil)
+      report_lack_of_turns(answer, asked)
       return answer unless answer.status == 200
 
-      reuse_millis = answer.body["TurnReuseMillis"]
-      @gets_turns = is_turn = reuse_millis.is_a?(Numeric)
-      return unless is_turn
-
-      latest_turn.check = @check
-      latest_turn.reusable_until = now + (reuse_millis / 1e3)
+      @gets_turns = is_turn
       nil
+    rescue NotPermitted
+      turn.record(nil)
+      raise
+    end
+
+    def report_lack_of_turns(answer, asked)
+      since = @no_turn_since = answer.body["Reason"] == "NO_TURN" ? @no_turn_since || asked : nil
+      return unless since && now - since >= SECONDS_TO_REPORT_NO_TURN
+
+      @no_turn_since = Float::INFINITY
+      warn "freno: #{@app} has had no turn on #{@store} for 30 seconds"
+    end
+
+    def plain_permission?
+      WARNED["freno: FRENO_URL is off, so #{@app} writes to #{@store} without asking"] if @is_off
+      @is_off || now < @valid_until
     end
 
     # nil if the app may write, else the refusal.
     def check_plainly
-      return if now < @valid_until
+      return if plain_permission?
 
       answer = ask([], 0)
       answer unless answer.status == 200
@@ -234,6 +389,8 @@ module Freno
       end
       idle.push(http)
       answer
+    ensure
+      http.finish if !answer && http&.started? # so that the node grants no turn to the interrupted request
     end
 
     def exchange(http, node, target)
@@ -323,4 +480,6 @@ module Freno
       hint ? "#{message} (#{hint})" : message
     end
   end
+
+  private_constant :Clock, :Worker, :Turn, :Store
 end

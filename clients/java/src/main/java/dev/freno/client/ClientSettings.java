@@ -41,7 +41,10 @@ record ClientSettings(
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("freno's address is missing, such as http://freno.example.com:9777");
         }
-        List<URI> uris = addresses.stream().map(ClientSettings::parseAddress).toList();
+        boolean isOff = addresses.size() == 1 && addresses.get(0).strip().equals("off");
+        List<URI> uris = isOff
+                ? List.of()
+                : addresses.stream().map(ClientSettings::parseAddress).toList();
         String login = uris.stream()
                 .map(URI::getUserInfo)
                 .filter(user -> user != null)
@@ -60,6 +63,11 @@ record ClientSettings(
 
     static ClientSettings of(CheckService local) {
         return new ClientSettings(List.of(), null, null, TIMEOUT, null, List.of(), local);
+    }
+
+    /** Returns whether the address is {@code off}, so that all checks are allowed without a node. */
+    boolean isOff() {
+        return local == null && servers.isEmpty();
     }
 
     private static URI parseAddress(String address) {
@@ -117,6 +125,9 @@ record ClientSettings(
     /** Describes the addresses of the freno nodes, without credentials. */
     @Override
     public String toString() {
+        if (isOff()) {
+            return "freno is off";
+        }
         return local == null ? "freno at " + servers : "freno in this process";
     }
 }

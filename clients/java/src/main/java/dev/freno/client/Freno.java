@@ -51,7 +51,8 @@ public final class Freno {
      * Creates a client for the nodes of one freno group, or for a load balancer in front of the nodes. Any node can
      * handle checks. With several addresses, the client tries another address when a node does not respond.
      *
-     * @param addresses one or more URLs, such as {@code http://freno.example.com:9777}
+     * @param addresses one or more URLs, such as {@code http://freno.example.com:9777}. With {@code off} alone, as in
+     *     tests, all checks are allowed without a node
      */
     public static Freno at(String... addresses) {
         return new Freno(ClientSettings.of(List.of(addresses)));
@@ -196,7 +197,11 @@ public final class Freno {
     private synchronized CheckTransport transport() {
         if (transport == null) {
             CheckService local = settings.local();
-            transport = local == null ? new HttpTransport(settings) : new InProcessTransport(local, listeners());
+            if (local != null) {
+                transport = new InProcessTransport(local, listeners());
+            } else {
+                transport = settings.isOff() ? new OffTransport() : new HttpTransport(settings);
+            }
         }
         return transport;
     }

@@ -169,7 +169,12 @@ final class SharedThrottleWait {
     }
 
     private void onAnswer(Answer answer, long sentNanos) {
-        if (answer.isWritable() || answer.lacksTurn()) {
+        if (answer.isTurn() && !requestOfFirstWaiter().equals(Optional.of(answer.checkRequest()))) {
+            // The worker that the request has named has stopped waiting.
+            var unused = transport.sendNotice(
+                    checkRequest.toEndTurnOf(answer.checkRequest().worker()));
+            releaseWaiters(Optional.empty());
+        } else if (answer.isWritable() || answer.lacksTurn()) {
             releaseWaiters(Optional.of(answer));
         } else if (isPermanentRefusal.test(answer)) {
             releaseWaiters(Optional.empty());

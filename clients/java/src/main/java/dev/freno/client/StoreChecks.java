@@ -1,5 +1,7 @@
 package dev.freno.client;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,8 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 final class StoreChecks {
+    private static final Logger LOG = System.getLogger(Freno.class.getPackageName());
+
     private final CheckRequest checkRequest;
     private final CheckTransport transport;
 
@@ -28,6 +32,7 @@ final class StoreChecks {
     /** Separate from {@link #turnSlots}, whose requests may be waiting for the turn that a notice ends. */
     private final RequestSlots noticeSlots = new RequestSlots();
 
+    private final TurnShortage shortage = new TurnShortage();
     private volatile boolean givesTurns;
 
     StoreChecks(CheckRequest checkRequest, CheckTransport transport) {
@@ -35,6 +40,10 @@ final class StoreChecks {
         this.transport = transport;
         this.plain = new CoalescedCheck(transport);
         this.sharedByWorkers = new CoalescedCheck(transport);
+    }
+
+    String store() {
+        return checkRequest.store();
     }
 
     Worker workerOfCurrentThread() {
@@ -118,6 +127,12 @@ final class StoreChecks {
     /** Records whether the node gives turns. Refusals, outages and plain checks do not show that. */
     void recordAnswer(Answer answer) {
         sharedByWorkers.recordAnswer(answer);
+        if (!answer.checkRequest().worker().isEmpty() && shortage.recordAnswer(answer.lacksTurn(), System.nanoTime())) {
+            LOG.log(
+                    Level.WARNING,
+                    "freno: " + answer.app() + " has had no turn on " + store() + " for "
+                            + TurnShortage.REPORTED_AFTER.toSeconds() + " seconds");
+        }
         if (answer.concernsOneWorker()) {
             givesTurns = true;
         } else if (answer.isPermissionInsteadOfTurn()) {

@@ -13,14 +13,15 @@ import java.util.concurrent.ExecutionException;
  *
  * <pre>{@code
  * while (more) {
- *     throttler.awaitPermission();
- *     deleteChunk();
+ *     try (var turn = throttler.awaitTurn()) {
+ *         deleteChunk();
+ *     }
  * }
  * }</pre>
  *
  * <p>Wait outside of transactions, because a waiting transaction keeps its locks. Threads may share a throttler or have
- * one each; in both cases, each thread is a worker that takes its own turns. A turn lasts until the thread waits
- * again, or calls {@link #endTurn}.
+ * one each; in both cases, each thread is a worker that takes its own turns. A turn lasts until the thread closes it,
+ * waits again, or calls {@link #endTurn}.
  *
  * <p>Immutable and thread-safe.
  */
@@ -67,8 +68,6 @@ public final class Throttler {
         this.storeChecks = stores.stream()
                 .map(store -> CheckRequest.forWrite(app, store, options.lowPriority()))
                 .distinct()
-                // All workers take their turns in the same order, so that two of them cannot block each other.
-                .sorted(Comparator.comparing(CheckRequest::store))
                 .map(freno::getOrCreateChecks)
                 .toList();
     }
@@ -129,7 +128,9 @@ public final class Throttler {
         try {
             permission.get();
         } catch (InterruptedException e) {
-            permission.cancel(true);
+            if (!permission.cancel(true)) {
+                endTurn();
+            }
             throw e;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof NotPermittedException refused
@@ -141,28 +142,16 @@ public final class Throttler {
 
     /** Waits like {@link #awaitPermission()}, and returns a turn to close after the chunk. */
     public Turn awaitTurn() throws InterruptedException {
-        Turn turn = beginBlock();
+        TurnBlock block = new TurnBlock(workersOfCurrentThread());
         awaitPermission();
-        return turn;
+        return block.open();
     }
 
     /** Waits like {@link #awaitPermission(Duration)}, and returns a turn to close after the chunk. */
     public Turn awaitTurn(Duration lastChunk) throws InterruptedException {
-        Turn turn = beginBlock();
+        TurnBlock block = new TurnBlock(workersOfCurrentThread());
         awaitPermission(lastChunk);
-        return turn;
-    }
-
-    private Turn beginBlock() {
-        List<StoreWorker> workers = workersOfCurrentThread();
-        Worker first = workers.get(0).worker();
-        boolean isLoop = first.isInTightLoop();
-        return () -> {
-            if (!isLoop || !first.mayReuseTurn()) {
-                StoreWorker.endTurns(workers).join();
-            }
-            first.recordBlockEnd();
-        };
+        return block.open();
     }
 
     /**
@@ -192,6 +181,7 @@ public final class Throttler {
                 .toList();
         return requestPermission(
                 workers,
+                List.of(),
                 lastChunk,
                 () -> workers.forEach(store -> store.checks().taskWorkers().returnWorker(store.worker())));
     }
@@ -201,11 +191,16 @@ public final class Throttler {
      * The turn belongs to the current thread.
      */
     public CompletableFuture<Void> permissionForCurrentThread(Duration lastChunk) {
-        return requestPermission(workersOfCurrentThread(), lastChunk, () -> {});
+        List<StoreWorker> own = workersOfCurrentThread();
+        return requestPermission(own, TurnBlock.findEnclosingWorkers(own), lastChunk, () -> {});
     }
 
     private CompletableFuture<Void> requestPermission(
-            List<StoreWorker> workers, Duration lastChunk, Runnable onPermitted) {
+            List<StoreWorker> own, List<StoreWorker> enclosing, Duration lastChunk, Runnable onPermitted) {
+        List<StoreWorker> workers = new ArrayList<>(own);
+        workers.addAll(enclosing);
+        // All workers take their turns in the same order, so that two of them cannot block each other.
+        workers.sort(Comparator.comparing(StoreWorker::store));
         WritePermissionFuture permission = new WritePermissionFuture(
                 workers,
                 freno.listeners(),
@@ -213,7 +208,7 @@ public final class Throttler {
                 lastChunk.toNanos(),
                 options.longestWait().toNanos(),
                 onPermitted);
-        permission.start();
+        permission.start(enclosing);
         return permission;
     }
 

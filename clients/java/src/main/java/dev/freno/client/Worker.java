@@ -1,9 +1,13 @@
 package dev.freno.client;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** A thread or an asynchronous task, and its latest turn on one store. Thread-safe. */
 final class Worker {
@@ -17,10 +21,17 @@ final class Worker {
     private static final AtomicLong LAST_NUMBER = new AtomicLong();
     private static final ThreadLocal<String> THREAD_ID = ThreadLocal.withInitial(Worker::newId);
 
+    private static final Executor IDLE_TIMER =
+            CompletableFuture.delayedExecutor(2 * BETWEEN_ROWS_NANOS, TimeUnit.NANOSECONDS);
+
     private final String id;
     private final AtomicBoolean holdsTurn = new AtomicBoolean();
     private volatile long reusableUntilNanos;
     private volatile long blockEndNanos = System.nanoTime() - BETWEEN_ROWS_NANOS;
+    private volatile long grantedNanos;
+    private boolean isParked;
+    private boolean hasIdleTimer;
+    private CompletableFuture<?> parkedTurnEnd = CompletableFuture.completedFuture(true);
 
     private Worker(String id) {
         this.id = id;
@@ -44,13 +55,47 @@ final class Worker {
     }
 
     void recordTurn(Answer turn) {
-        reusableUntilNanos = System.nanoTime() + turn.turnReuseNanos();
+        grantedNanos = System.nanoTime();
+        reusableUntilNanos = grantedNanos + turn.turnReuseNanos();
         holdsTurn.set(true);
     }
 
     /** Returns whether the worker may write another chunk without a request. */
     boolean mayReuseTurn() {
         return holdsTurn.get() && System.nanoTime() - reusableUntilNanos < 0;
+    }
+
+    boolean holdsTurn() {
+        return holdsTurn.get();
+    }
+
+    long grantedNanos() {
+        return grantedNanos;
+    }
+
+    /** Keeps the turn for the next block of a tight loop, and ends the turn if no such block follows. */
+    synchronized void parkTurn(Supplier<CompletableFuture<?>> endTurn) {
+        isParked = true;
+        recordBlockEnd();
+        if (!hasIdleTimer) {
+            hasIdleTimer = true;
+            IDLE_TIMER.execute(() -> endTurnIfIdle(endTurn));
+        }
+    }
+
+    private synchronized void endTurnIfIdle(Supplier<CompletableFuture<?>> endTurn) {
+        hasIdleTimer = isParked && isInTightLoop();
+        if (hasIdleTimer) {
+            IDLE_TIMER.execute(() -> endTurnIfIdle(endTurn));
+        } else if (isParked) {
+            parkedTurnEnd = endTurn.get();
+        }
+    }
+
+    /** Takes a parked turn back. If that turn is being ended, the next request must wait for the returned future. */
+    synchronized CompletableFuture<?> unparkTurn() {
+        isParked = false;
+        return parkedTurnEnd;
     }
 
     void stopReusingTurn() {

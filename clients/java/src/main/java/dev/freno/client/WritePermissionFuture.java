@@ -55,7 +55,7 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
     private final Runnable onPermitted;
 
     /**
-     * Creates a pending permission to write. No check is sent until {@link #start()} is called.
+     * Creates a pending permission to write. No check is sent until {@link #start} is called.
      *
      * @param pace computes the pause when a store is near its threshold, or null for no pauses
      * @param chunkNanos the duration of the previous chunk
@@ -75,14 +75,22 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
         this.longestWaitNanos = longestWaitNanos;
     }
 
-    /** Checks all stores, repeatedly if necessary, until all of them allow the write. */
-    void start() {
+    /**
+     * Checks all stores, repeatedly if necessary, until all of them allow the write.
+     *
+     * @param enclosing the workers of enclosing blocks, whose turns continue if possible
+     */
+    void start(List<StoreWorker> enclosing) {
+        CompletableFuture<Void> unparked = CompletableFuture.allOf(
+                stores.stream().map(store -> store.worker().unparkTurn()).toArray(CompletableFuture<?>[]::new));
         if (stores.stream().allMatch(store -> store.worker().mayReuseTurn())) {
             onAllowed(null);
             return;
         }
-        // Two workers would block each other if one kept its old turn on the second store while it waits for the first.
-        runWhenCompleted(StoreWorker.endTurns(stores.subList(1, stores.size())), ended -> checkStores());
+        enclosing.stream()
+                .filter(store -> store.worker().holdsTurn())
+                .forEach(store -> turnNanos.put(store, store.worker().grantedNanos()));
+        runWhenCompleted(unparked, ended -> checkStores());
     }
 
     private void checkStores() {
@@ -102,6 +110,15 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
         Long grantedNanos = turnNanos.get(store);
         if (grantedNanos != null && System.nanoTime() - grantedNanos < FRESH_TURN_NANOS) {
             checkStores(index + 1, busiest);
+            return;
+        }
+        List<StoreWorker> laterStores = stores.subList(index + 1, stores.size());
+        boolean mayWaitForTurn = grantedNanos == null && store.checks().givesTurns() && remainingWaitNanos() > 0;
+        if (mayWaitForTurn
+                && laterStores.stream().anyMatch(later -> later.worker().holdsTurn())) {
+            // Two workers would block each other if one kept a turn on the second store while it waits for the first.
+            laterStores.forEach(turnNanos::remove);
+            runWhenCompleted(StoreWorker.endTurns(laterStores), ended -> checkStores(index, busiest));
             return;
         }
         // The lack of a turn alone must not fail a job, so a plain check decides when the longest wait is over.
@@ -162,7 +179,7 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
             waitReason = answer;
         }
         if (isDone()) {
-            var unused = endUnusedTurns();
+            var unused = store.checks().endTurn(store.worker());
         } else if (stores.size() == 1) {
             onAllowed(null);
         } else {
@@ -171,9 +188,8 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
     }
 
     private CompletableFuture<Void> endUnusedTurns() {
-        List<StoreWorker> holders = List.copyOf(turnNanos.keySet());
         turnNanos.clear();
-        return StoreWorker.endTurns(holders);
+        return StoreWorker.endTurns(stores);
     }
 
     private void checkStoresAfter(long nanos) {

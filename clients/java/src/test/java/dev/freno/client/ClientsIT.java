@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -200,6 +201,11 @@ class ClientsIT {
                 text.append(answer).append('\n');
             }
         };
+        Logger logger = Logger.getLogger(Freno.class.getPackageName());
+        logger.setFilter(line -> {
+            text.append(line.getMessage().startsWith("freno: ") ? line.getMessage() : "");
+            return true;
+        });
         try {
             Freno.of(played.environment())
                     .withListener(listener)
@@ -210,6 +216,8 @@ class ClientsIT {
         } catch (NotPermittedException | IllegalArgumentException e) {
             text.append(e.getMessage());
             return Optional.of(false);
+        } finally {
+            logger.setFilter(null);
         }
     }
 

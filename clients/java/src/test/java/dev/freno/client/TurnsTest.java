@@ -201,6 +201,46 @@ class TurnsTest {
         permitAfter(throttler, TURN);
     }
 
+    /** The last block of a tight loop never ended its turn. */
+    @Test
+    void parkedTurnEndsIfNoBlockFollows() {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+        Worker.forTask().parkTurn(() -> ended.completeAsync(() -> true));
+
+        assertThat(ended).succeedsWithin(SOON);
+    }
+
+    /** A nested block wrote although the outer block's store had been paused during the inner wait. */
+    @Test
+    void waitInsideABlockAlsoNeedsTheStoreOfThatBlock() throws InterruptedException {
+        permitAfter(throttler, LONG_TURN);
+        Throttler.Turn outer = throttler.awaitTurn();
+        CompletableFuture<Void> inner = freno.throttler("archiver", "main2").permissionForCurrentThread(Duration.ZERO);
+        try (outer) {
+            Check check = nextCheck();
+            for (; check.target.contains("main2"); check = nextCheck()) {
+                check.answer(NO_TURN);
+            }
+            check.answer(FakeFreno.BEHIND);
+
+            assertThat(nextCheck().target).contains("main1");
+            assertThat(endedTurns).singleElement().asString().contains("main1");
+            assertThat(inner.cancel(true)).isTrue();
+        }
+    }
+
+    @Test
+    void lackOfTurnsIsReportedOnceAfterHalfAMinute() {
+        TurnShortage shortage = new TurnShortage();
+
+        assertThat(Stream.of(0, 29, 30, 60, 70, 80, 109, 110)
+                        .filter(second -> shortage.recordAnswer(
+                                second != 70, Duration.ofSeconds(second).toNanos()))
+                        .toList())
+                .containsExactly(30, 110);
+    }
+
     @Test
     void workerHoldsNoTurnWhileAnotherOfItsStoresRefuses() {
         CompletableFuture<Void> permission =

@@ -36,14 +36,17 @@ final class ClientScriptRunner {
 
     private final Path directory;
     private final boolean hasLongTimeouts;
+    private final boolean reportsNoTurnAtOnce;
     /** The paths of the compiled Go programs, by their source code. */
     private final Map<String, String> built = new HashMap<>();
 
     ClientScriptRunner(Path directory) throws IOException {
-        this(directory, false);
+        this(directory, false, false);
     }
 
-    private ClientScriptRunner(Path directory, boolean hasLongTimeouts) throws IOException {
+    private ClientScriptRunner(Path directory, boolean hasLongTimeouts, boolean reportsNoTurnAtOnce)
+            throws IOException {
+        this.reportsNoTurnAtOnce = reportsNoTurnAtOnce;
         this.directory = directory;
         this.hasLongTimeouts = hasLongTimeouts;
         for (String file : List.of("python/freno.py", "ruby/freno.rb", "node/freno.mjs", "shell/freno-wait")) {
@@ -58,7 +61,12 @@ final class ClientScriptRunner {
      * that count requests or compare a job's output: after a timeout, a client logs a line and repeats the request.
      */
     static ClientScriptRunner withLongTimeouts(Path directory) throws IOException {
-        return new ClientScriptRunner(directory, true);
+        return new ClientScriptRunner(directory, true, false);
+    }
+
+    /** Like {@link #withLongTimeouts}, with client libraries that do not wait 30 seconds to report a lack of turns. */
+    static ClientScriptRunner reportingNoTurnAtOnce(Path directory) throws IOException {
+        return new ClientScriptRunner(directory, true, true);
     }
 
     private void copyClient(String file, Path targetDirectory) throws IOException {
@@ -66,6 +74,9 @@ final class ClientScriptRunner {
         Path copy = Files.copy(client, targetDirectory.resolve(client.getFileName()));
         if (hasLongTimeouts) {
             String source = Files.readString(client);
+            if (reportsNoTurnAtOnce) {
+                source = source.replaceFirst("(?i)(report_?no_?turn *= *)30(_000)?", "$10");
+            }
             String timeout = Objects.requireNonNull(RESPONSE_TIMEOUTS.get(file));
             assertThat(source).as("the response timeout of " + file).contains(timeout);
             Files.writeString(

@@ -18,8 +18,9 @@ database = Mysql2::Client.new(
 )
 
 loop do
-  permission.wait
-  database.ping # the server may have closed the connection during a long wait
-  database.query("DELETE FROM bulk.old_rows WHERE created < '2021-01-01' LIMIT 1000")
+  permission.turn do
+    database.ping # the server may have closed the connection during a long wait
+    database.query("DELETE FROM bulk.old_rows WHERE created < '2021-01-01' LIMIT 1000")
+  end
   break if database.affected_rows.zero?
 end

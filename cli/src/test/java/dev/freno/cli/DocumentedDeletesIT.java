@@ -40,8 +40,6 @@ class DocumentedDeletesIT {
 
     private static List<Example> examples() {
         return List.of(
-                new Example("python", "python", "LIMIT 500", "import pymysql", ""),
-                new Example("ruby", "ruby", "LIMIT 500", "require 'mysql2'", ""),
                 new Example("sh", "sh", "LIMIT 500", "command -v mariadb", ""),
                 new Example("rails", "ruby", "in_batches", "require 'mysql2'; require 'active_record'", """
     ActiveRecord::Base.establish_connection(

@@ -52,6 +52,10 @@ class QueueRecipesIT {
     /** Each framework asks freno under its own name, and has its own Redis database. */
     enum Framework {
         SIDEKIQ("Sidekiq", "sidekiq_worker.rb", "sidekiq -q bulk -c $WORKERS -r ./sidekiq_worker.rb"),
+        WRITE_ONLY(
+                "A turn around the write alone",
+                "write_only_worker.rb",
+                "sidekiq -q bulk -c $WORKERS -r ./write_only_worker.rb"),
         ACTIVE_JOB("Active Job", "active_job_worker.rb", "sidekiq -q bulk -c $WORKERS -r ./active_job_worker.rb"),
         /** Another Python on the PATH would not find the packages of Debian. */
         CELERY("Celery", "celery_worker.py", "/usr/bin/python3 -m celery -A celery_worker worker -Q bulk -c $WORKERS"),

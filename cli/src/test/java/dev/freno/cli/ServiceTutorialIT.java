@@ -85,7 +85,7 @@ class ServiceTutorialIT {
                         LIMIT,
                         isFromJob ? terminals.getLast()::logTail : lastOutput,
                         Tutorial.patternOf(text).asPredicate());
-            } else if (text.startsWith("freno serve") || text.contains("while freno_wait")) {
+            } else if (text.startsWith("freno serve") || text.contains("while freno_turn")) {
                 terminals.add(start(text.replace("freno serve", "exec freno serve --http-port 9777")));
                 lastOutput = terminals.getLast()::logTail;
             } else if (text.startsWith("curl") || text.startsWith("freno explain")) {

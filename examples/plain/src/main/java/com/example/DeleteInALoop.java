@@ -10,14 +10,16 @@ import java.sql.Statement;
 /** Example: the minimal throttled job, which waits for freno's permission before deleting each chunk. */
 public final class DeleteInALoop {
 
+    @SuppressWarnings("try") // The turn only needs to be closed.
     public static void main(String[] args) throws Exception {
         Freno freno = Freno.at(System.getenv("FRENO_URL"));
         Throttler throttler = freno.throttler("archiver", "mysql/main1");
 
         int deleted;
         do {
-            throttler.awaitPermission();
-            deleted = deleteChunk();
+            try (var turn = throttler.awaitTurn()) {
+                deleted = deleteChunk();
+            }
             System.out.println(deleted + " orders deleted");
         } while (deleted > 0);
     }

@@ -1,98 +1,80 @@
 package dev.freno.core.turn;
 
+import dev.freno.core.turn.SimulatedApp.Gate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.SplittableRandom;
+import java.util.SequencedMap;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.IntToDoubleFunction;
 
-/**
- * A primary, a replica that applies chunks one after the other, and a node, in simulated time.
- * The lengths of chunks and the intervals of probes have jitter.
- */
+/** A primary, a replica, and a node that probes both, in simulated time. */
 final class SimulatedStore {
     double seconds = 40;
     double threshold = 1;
-
     /** By time: what a chunk costs the replica, as a multiple of its time on the primary. */
     DoubleUnaryOperator slowness = _ -> 1;
+    /** By time: the bytes that the replica applies in a second. This cost adds to the one from {@link #slowness}. */
+    DoubleUnaryOperator bytesPerSecond = _ -> Double.POSITIVE_INFINITY;
     /** By time: a lag that the jobs do not cause. */
     DoubleUnaryOperator distance = _ -> 0;
     /** By the number of running chunks: the mean of the application's active sessions. */
     IntToDoubleFunction applicationSessions = _ -> 0.02;
 
+    int appliers = 1;
+    /** The interval of the primary's heartbeats, or of the probes of its position. */
     double positionInterval = 0.05;
-    /** The share by which the length of a chunk varies. */
+    /** If positive, the replica updates its position only at this interval, as MySQL's parallel applier does. */
+    double replicaStep;
+    /** Whether only the apps write. Otherwise, each position of the primary has a small write of its own. */
+    boolean isPrimaryQuiet;
+    /** The share by which the duration and the cost of a chunk vary. */
     double chunkJitter = 0.2;
+    /** The sigma of a further, log-normal variation of both. */
+    double heavyTail;
+    /** Whether speeds and shares are measured in bytes, and not in the chunks' time on the primary. */
+    boolean isWorkInBytes;
 
     double measureLagFrom;
     double worstLag;
+    final SimulatedTime time;
 
-    private final SplittableRandom random;
-    private final boolean givesTurns;
-    private final double clockOffset;
+    private final boolean paces;
     private final TurnLedger ledger = new TurnLedger();
-    private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingDouble(Event::at));
-    private final List<App> apps = new ArrayList<>();
-    private final Deque<App> rotation = new ArrayDeque<>();
-    private double now = -10;
-    private double replicaBusyUntil = now;
-    private double appliedPosition = now;
-    private double probedPosition = now;
+    private final List<SimulatedApp> apps = new ArrayList<>();
+    private final SequencedMap<SimulatedApp, Deque<String>> waiting = new LinkedHashMap<>();
+    private final Deque<Double> positions = new ArrayDeque<>();
+    private final SequencedMap<SimulatedApp, Double> limitedAt = new LinkedHashMap<>();
+    private SimulatedReplica replica;
+    private double lackedAtLastStep = Double.POSITIVE_INFINITY;
+    private double probedPosition;
     private int runningChunks;
     private int workerIds;
 
-    private record Event(double at, Runnable action) {}
-
-    final class App {
-        AppTurns turns = new AppTurns(false);
-        boolean takesTurns = givesTurns;
-        boolean hasNewWorkerForEachChunk;
-        /** Whether a worker starts further chunks during the reuse time of its turn, as freno's clients do. */
-        boolean reusesTurns;
-
-        double computeTime;
-        double start;
-        /** The workers exit at this time, without ending their turns. */
-        double end = Double.POSITIVE_INFINITY;
-        /** By time: for how long a worker pauses after its chunk. */
-        DoubleUnaryOperator pause = _ -> 0;
-        /** By time: the length of a chunk, as a multiple of the app's chunk time. */
-        DoubleUnaryOperator chunkFactor = _ -> 1;
-
-        private final Deque<String> waiting = new ArrayDeque<>();
-        private int workers;
-        private double chunkTime;
-        private double appliedWork;
-        private double limitedAt;
+    /** @param paces false for a node that only compares the lag with the threshold */
+    SimulatedStore(long seed, boolean paces) {
+        this.time = new SimulatedTime(seed);
+        this.paces = paces;
+        this.probedPosition = time.now;
     }
 
-    SimulatedStore(long seed, boolean givesTurns) {
-        this.random = new SplittableRandom(seed);
-        this.givesTurns = givesTurns;
-        this.clockOffset = random.nextDouble(100, 200);
-    }
-
-    App addApp(int workers, double chunkTime) {
-        App app = new App();
-        app.workers = workers;
-        app.chunkTime = chunkTime;
-        apps.add(app);
-        rotation.add(app);
-        return app;
+    SimulatedApp addApp(int workers, double chunkTime) {
+        apps.add(new SimulatedApp(this, workers, chunkTime));
+        return apps.getLast();
     }
 
     /** Adds a client that sends ten plain checks a second, and writes nothing. */
     void addIdlePoller() {
-        repeat(0.1, () -> ledger.recordPlainWrite(clock()));
+        time.repeat(0.1, this::checkPlainly);
     }
 
     double appliedWork() {
-        return apps.stream().mapToDouble(app -> app.appliedWork).sum();
+        return apps.stream()
+                .filter(app -> app.gate != Gate.NONE)
+                .mapToDouble(app -> app.appliedWork)
+                .sum();
     }
 
     double shareOfLastApp() {
@@ -100,129 +82,121 @@ final class SimulatedStore {
     }
 
     SimulatedStore run() {
-        for (App app : apps) {
-            for (int i = 0; i < app.workers; i++) {
-                schedule(app.start + random.nextDouble(0.02), () -> ask(app, "w" + workerIds++));
-            }
+        replica = new SimulatedReplica(appliers);
+        apps.forEach(app -> time.after(app.start - time.now, app::startWorkers));
+        time.repeat(positionInterval, this::probePrimary);
+        if (replicaStep > 0) {
+            time.repeat(replicaStep, () -> lackedAtLastStep = replica.oldestUnapplied(time.now));
         }
-        repeat(positionInterval, () -> {
-            double position = now;
-            replicate(0, () -> appliedPosition = Math.max(appliedPosition, position));
-        });
-        repeat(0.05, () -> probedPosition = appliedPosition);
-        repeat(0.05, () -> ledger.recordActiveSessions(countSessions(), ledger.possibleChunks(), clock()));
-        repeat(0.01, () -> {
-            ledger.expireTurns(clock());
-            ledger.recordLag(now - probedPosition, threshold, clock());
-            worstLag = now < measureLagFrom ? 0 : Math.max(worstLag, now - appliedPosition);
-            startChunks();
-        });
-        while (now < seconds) {
-            Event next = events.remove();
-            now = next.at;
-            next.action.run();
-        }
+        time.repeat(0.05, this::probeReplica);
+        time.repeat(0.05, () -> ledger.recordActiveSessions(countSessions(), ledger.possibleChunks(), time.clock()));
+        time.repeat(0.01, this::runTimer);
+        time.runUntil(seconds);
         return this;
+    }
+
+    private void probePrimary() {
+        if (!isPrimaryQuiet) {
+            replicate(time.now, 100, 0);
+        }
+        positions.add(time.now);
+    }
+
+    private void probeReplica() {
+        double oldestLacked = replicaStep > 0 ? lackedAtLastStep : replica.oldestUnapplied(time.now);
+        while (!positions.isEmpty() && positions.element() < oldestLacked) {
+            probedPosition = positions.remove();
+        }
+    }
+
+    private void runTimer() {
+        ledger.expireTurns(time.clock());
+        ledger.recordLag(time.now - probedPosition, threshold, time.clock());
+        worstLag = time.now < measureLagFrom ? 0 : Math.max(worstLag, time.now - replica.oldestUnapplied(time.now));
+        admitWorkers();
     }
 
     /** The application's sessions have a Poisson distribution. */
     private int countSessions() {
         int sessions = runningChunks;
         double mean = applicationSessions.applyAsDouble(runningChunks);
-        for (double sum = random.nextExponential(); sum < mean; sum += random.nextExponential()) {
+        for (double sum = time.random.nextExponential(); sum < mean; sum += time.random.nextExponential()) {
             sessions++;
         }
         return sessions;
     }
 
-    private void ask(App app, String worker) {
-        if (now >= app.end) {
+    String newWorkerId() {
+        return "w" + workerIds++;
+    }
+
+    boolean checkPlainly() {
+        boolean isAllowed = isWithinThreshold();
+        if (isAllowed) {
+            ledger.recordPlainWrite(time.clock());
+        }
+        return isAllowed;
+    }
+
+    private boolean isWithinThreshold() {
+        return time.now - probedPosition <= threshold;
+    }
+
+    void enqueue(SimulatedApp app, String worker) {
+        ledger.endTurn(worker, time.clock());
+        waiting.computeIfAbsent(app, _ -> new ArrayDeque<>()).add(worker);
+        admitWorkers();
+    }
+
+    void reportDone(String worker) {
+        ledger.endTurn(worker, time.clock());
+        admitWorkers();
+    }
+
+    /** Serves the apps in rotation, as the node's queue does. */
+    private void admitWorkers() {
+        if (waiting.isEmpty() || !isWithinThreshold()) {
             return;
         }
-        ledger.endTurn(worker, clock());
-        app.waiting.add(worker);
-        startChunks();
-    }
-
-    private void startChunks() {
-        boolean mayStartMore = now - probedPosition <= threshold;
-        while (mayStartMore) {
-            App next = findAppWithRoom();
-            mayStartMore = next != null;
-            if (mayStartMore) {
-                admitWorker(next, next.waiting.remove());
-                rotation.remove(next);
-                rotation.add(next);
-            }
-        }
-    }
-
-    private App findAppWithRoom() {
-        for (App app : rotation) {
-            if (app.waiting.isEmpty()) {
+        Deque<SimulatedApp> candidates = new ArrayDeque<>(waiting.keySet());
+        while (!candidates.isEmpty()) {
+            SimulatedApp app = candidates.remove();
+            boolean takesTurns = paces && app.gate != Gate.PLAIN;
+            if (takesTurns ? ledger.requestRoom(app.turns, time.clock()) != TurnLimit.NONE : !checkPlainly()) {
+                limitedAt.put(app, time.now);
                 continue;
             }
-            if (!app.takesTurns || ledger.requestRoom(app.turns, clock()) == TurnLimit.NONE) {
-                return app;
+            Deque<String> workers = waiting.remove(app);
+            String worker = workers.remove();
+            boolean isUnlimited = time.now - limitedAt.getOrDefault(app, 0.0) > 1;
+            app.work(worker, takesTurns ? ledger.grantTurn(app.turns, worker, isUnlimited, time.clock()) : 0);
+            if (!workers.isEmpty()) {
+                waiting.put(app, workers);
+                candidates.add(app);
             }
-            app.limitedAt = now;
         }
-        return null;
     }
 
-    private void admitWorker(App app, String worker) {
-        double reuseTime = 0;
-        if (app.takesTurns) {
-            reuseTime = ledger.grantTurn(app.turns, worker, now - app.limitedAt > 1, clock());
-        } else {
-            ledger.recordPlainWrite(clock());
-        }
-        runChunk(app, worker, app.reusesTurns ? now + reuseTime : now);
-    }
-
-    private void runChunk(App app, String worker, double reusableUntil) {
+    void write(SimulatedApp app, double duration, double bytes, Runnable afterCommit) {
+        double beganAt = time.now;
         runningChunks++;
-        double chunkTime = app.chunkTime * app.chunkFactor.applyAsDouble(now);
-        schedule(now + jitter(chunkTime, chunkJitter), () -> {
+        time.after(vary(duration), () -> {
             runningChunks--;
-            double factor = slowness.applyAsDouble(Math.max(now, replicaBusyUntil));
-            replicate(jitter(chunkTime, chunkJitter) * factor, () -> app.appliedWork += chunkTime);
-            String next = app.hasNewWorkerForEachChunk ? "w" + workerIds++ : worker;
-            schedule(now + jitter(app.computeTime + 0.001) + app.pause.applyAsDouble(now), () -> {
-                if (now < reusableUntil) {
-                    runChunk(app, worker, reusableUntil);
-                } else {
-                    ask(app, next);
-                }
-            });
+            double applyAt = Math.max(time.now, replica.busyUntil());
+            double cost = duration * slowness.applyAsDouble(applyAt) + bytes / bytesPerSecond.applyAsDouble(applyAt);
+            if (bytes > 0 && replicate(beganAt, bytes, vary(cost)) < seconds) {
+                app.appliedWork += isWorkInBytes ? bytes : duration;
+            }
+            afterCommit.run();
         });
     }
 
-    private void replicate(double cost, Runnable onApplied) {
-        replicaBusyUntil = Math.max(replicaBusyUntil, now + distance.applyAsDouble(now)) + cost;
-        schedule(replicaBusyUntil, onApplied);
+    private double replicate(double beganAt, double bytes, double cost) {
+        lackedAtLastStep = Math.min(lackedAtLastStep, time.now);
+        return replica.receive(beganAt, time.now, distance.applyAsDouble(time.now), cost);
     }
 
-    private void repeat(double interval, Runnable action) {
-        schedule(now + jitter(interval), () -> {
-            action.run();
-            repeat(interval, action);
-        });
-    }
-
-    private void schedule(double at, Runnable action) {
-        events.add(new Event(at, action));
-    }
-
-    private double jitter(double seconds) {
-        return jitter(seconds, 0.2);
-    }
-
-    private double jitter(double seconds, double share) {
-        return seconds * random.nextDouble(1 - share, 1 + share);
-    }
-
-    private double clock() {
-        return now + clockOffset;
+    double vary(double seconds) {
+        return time.jitter(seconds, chunkJitter) * time.heavyTail(heavyTail);
     }
 }

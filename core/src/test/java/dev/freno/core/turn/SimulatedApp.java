@@ -1,0 +1,143 @@
+package dev.freno.core.turn;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.DoubleUnaryOperator;
+
+/** A job's workers, and their habits. The duration, the size and the cost of a chunk vary independently. */
+final class SimulatedApp {
+    enum Gate {
+        /** A turn lasts until its worker asks again. */
+        WAIT,
+        /** A worker reports the end of its turn at the commit. */
+        BLOCK,
+        /** A plain check that waits in the node. */
+        PLAIN,
+        /** As the original's Ruby gem: a plain check, and half a second of sleep after a refusal. */
+        GEM,
+        /** As gh-ost: a timer polls, and a writer that is held looks at the last answer four times a second. */
+        GHOST,
+        /** The application, which does not ask. */
+        NONE
+    }
+
+    interface ChunkSizes {
+        double bytesOf(double time, int chunk);
+    }
+
+    AppTurns turns = new AppTurns(false);
+    Gate gate = Gate.WAIT;
+    boolean hasNewWorkerForEachChunk;
+    /** The threads of a pool beyond those that have a chunk. The next chunk goes to the thread that has idled longest. */
+    int idleThreads;
+    /** If positive, the job hands out this many chunks, and waits for all of them before the next batch. */
+    int batchSize;
+    /** Whether a worker starts further chunks during the reuse time of its turn, as freno's clients do. */
+    boolean reusesTurns;
+    /** For how long a worker reads or computes between its permission and its chunk. */
+    double prepareTime;
+    /** For how long a worker computes after its chunk. */
+    double computeTime;
+
+    double start;
+    /** The workers exit at this time, without ending their turns. */
+    double end = Double.POSITIVE_INFINITY;
+    /** By time: for how long a worker pauses after its chunk. */
+    DoubleUnaryOperator pause = _ -> 0;
+    /** By time: the length of a chunk, as a multiple of the app's chunk time. */
+    DoubleUnaryOperator chunkFactor = _ -> 1;
+    /** By default, a chunk is logged as a statement, whose size shows nothing of its cost. */
+    ChunkSizes sizes = (_, _) -> 250;
+
+    double appliedWork;
+
+    private final SimulatedStore store;
+    private final SimulatedTime time;
+    private final int workers;
+    private final double chunkTime;
+    private final Deque<String> pool = new ArrayDeque<>();
+    private int chunks;
+    private int handedOut;
+    private int awaitingBatch;
+    private boolean wasLastPollAllowed;
+
+    SimulatedApp(SimulatedStore store, int workers, double chunkTime) {
+        this.store = store;
+        this.time = store.time;
+        this.workers = workers;
+        this.chunkTime = chunkTime;
+    }
+
+    void startWorkers() {
+        for (int i = 0; i < workers + idleThreads; i++) {
+            pool.add(store.newWorkerId());
+        }
+        for (int i = 0; i < workers; i++) {
+            time.after(time.random.nextDouble(0.02), this::handOutChunk);
+        }
+        if (gate == Gate.GHOST) {
+            time.repeat(0.1, () -> {
+                boolean isAllowed = store.checkPlainly();
+                time.after(0.05, () -> wasLastPollAllowed = isAllowed);
+            });
+        }
+    }
+
+    private void handOutChunk() {
+        if (batchSize == 0 || handedOut++ < batchSize) {
+            ask(pool.remove());
+        } else if (++awaitingBatch == workers) {
+            handedOut = 0;
+            awaitingBatch = 0;
+            for (int i = 0; i < workers; i++) {
+                time.after(0, this::handOutChunk);
+            }
+        }
+    }
+
+    private void ask(String worker) {
+        if (time.now >= end) {
+            return;
+        }
+        switch (gate) {
+            case WAIT, BLOCK, PLAIN -> store.enqueue(this, worker);
+            case GEM -> workOrRetry(worker, store.checkPlainly(), 0.5);
+            case GHOST -> workOrRetry(worker, wasLastPollAllowed, 0.25);
+            case NONE -> work(worker, 0);
+        }
+    }
+
+    private void workOrRetry(String worker, boolean isAllowed, double retryAfter) {
+        if (isAllowed) {
+            work(worker, 0);
+        } else {
+            time.after(retryAfter, () -> ask(worker));
+        }
+    }
+
+    void work(String worker, double reuseTime) {
+        double reusableUntil = time.now + (reusesTurns ? reuseTime : 0);
+        if (prepareTime == 0) {
+            runChunk(worker, reusableUntil);
+        } else {
+            time.after(store.vary(prepareTime), () -> runChunk(worker, reusableUntil));
+        }
+    }
+
+    private void runChunk(String worker, double reusableUntil) {
+        double duration = chunkTime * chunkFactor.applyAsDouble(time.now);
+        store.write(this, duration, sizes.bytesOf(time.now, chunks++), () -> {
+            if (gate == Gate.BLOCK && time.now >= reusableUntil) {
+                store.reportDone(worker);
+            }
+            time.after(time.jitter(computeTime + 0.001, 0.2) + pause.applyAsDouble(time.now), () -> {
+                if (time.now < reusableUntil) {
+                    runChunk(worker, reusableUntil);
+                } else {
+                    pool.add(hasNewWorkerForEachChunk ? store.newWorkerId() : worker);
+                    handOutChunk();
+                }
+            });
+        });
+    }
+}

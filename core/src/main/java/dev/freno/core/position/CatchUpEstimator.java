@@ -1,12 +1,11 @@
 package dev.freno.core.position;
 
-import java.util.ArrayList;
-import java.util.List;
+import dev.freno.core.backlog.ApplySpeed;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates how long a replica will need to apply its backlog, from its recent apply rate. Lag describes past writes,
- * while this estimate predicts the lag of a write made now: a replica that has just slowed down may lag by 0.2 s, but
- * need 2 s to catch up.
+ * Computes a standby's metric {@code unreplayed}: the bytes that it lacks, divided by its {@link ApplySpeed}. Unlike
+ * the backlog that paces jobs, this one needs only the LSNs of ordinary probes, and so has a value while no job asks.
  *
  * <p>Not thread-safe: use it from one thread, or under the owner's lock.
  */
@@ -17,13 +16,17 @@ public final class CatchUpEstimator {
      */
     static final double CAUGHT_UP_BYTES = 1e6;
 
-    private static final long RATE_WINDOW_NANOS = 500_000_000;
+    /** The speed is measured over up to this many seconds. */
+    private static final double SPEED_SPAN = 0.5;
+
     private static final double NANOS = 1e9;
 
-    /** The replica's positions in about the last 500 ms. Cleared whenever the replica has caught up. */
-    private final List<Sample> samples = new ArrayList<>();
+    private ApplySpeed speed = new ApplySpeed();
+    /** The replica's position at its previous probe; null if it had caught up. */
+    private @Nullable ReplicationPosition previous;
 
-    private record Sample(ReplicationPosition applied, long atNanos) {}
+    private long previousNanos;
+    private double behindFor;
 
     /**
      * Records the position that a replica has applied, and returns the estimated seconds until it has caught up.
@@ -33,19 +36,18 @@ public final class CatchUpEstimator {
      * @param atNanos the time of the probe, later than in the previous call
      */
     public double estimateCatchUpSeconds(ReplicationPosition applied, double missingBytes, long atNanos) {
-        double appliedBytes = samples.isEmpty() ? 0 : samples.getFirst().applied.missingBytes(applied);
-        if (missingBytes < CAUGHT_UP_BYTES || Double.isNaN(appliedBytes)) {
-            samples.clear();
+        double appliedBytes = previous == null ? Double.NaN : previous.missingBytes(applied);
+        double elapsed = (atNanos - previousNanos) / NANOS;
+        previous = missingBytes < CAUGHT_UP_BYTES ? null : applied;
+        previousNanos = atNanos;
+        if (previous == null || Double.isNaN(appliedBytes) || elapsed <= 0) {
+            speed = new ApplySpeed();
+            behindFor = 0;
             return 0;
         }
-        samples.add(new Sample(applied, atNanos));
-        // Catch-up time = backlog / apply rate. Adding CAUGHT_UP_BYTES avoids a division by zero if the replica is
-        // stalled; the estimate then grows with the length of the stall.
-        double seconds =
-                missingBytes * ((atNanos - samples.getFirst().atNanos) / NANOS) / (appliedBytes + CAUGHT_UP_BYTES);
-        while (samples.size() > 1 && atNanos - samples.get(1).atNanos >= RATE_WINDOW_NANOS) {
-            samples.removeFirst();
-        }
-        return seconds;
+        behindFor = Math.min(behindFor + elapsed, SPEED_SPAN);
+        speed.recordStep(appliedBytes, elapsed, behindFor, atNanos / NANOS);
+        // The added speed avoids a division by zero if the replica is stalled; the estimate then grows with the stall.
+        return missingBytes / (speed.bytesPerSecond(atNanos / NANOS) + CAUGHT_UP_BYTES / behindFor);
     }
 }

@@ -1,0 +1,110 @@
+package dev.freno.core.backlog;
+
+import dev.freno.core.store.InstanceKey;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Models one replica as a queue that the primary's writes fill, and that drains at the replica's {@link ApplySpeed}.
+ * Each new position of the replica corrects the model. Not thread-safe.
+ */
+public final class BacklogEstimator {
+    /** The most unapplied writes that are kept apart. Further writes are added to the newest one. */
+    static final int MAX_WRITES = 1_000;
+
+    /** The queue's limit, as a share of the time between the usual delay and the threshold. */
+    private static final double LIMIT = 0.5;
+
+    /** A delay that exceeds the usual delay by up to this share of the threshold can be an error of measurement. */
+    private static final double NOISE = 0.2;
+
+    private final InstanceKey host;
+    private final double threshold;
+    private final Deque<Write> unapplied = new ArrayDeque<>();
+    private final ApplySpeed speed = new ApplySpeed();
+    private final UsualDelay usualDelay = new UsualDelay();
+    /** The usual time between two steps of the replica's position. */
+    private final UsualDelay usualStep = new UsualDelay();
+
+    private double unappliedBytes;
+    private double queueEmptyAt = Double.NEGATIVE_INFINITY;
+    private double progressAt = Double.NEGATIVE_INFINITY;
+    private double drainUntil = Double.NEGATIVE_INFINITY;
+    private boolean isOverdue;
+
+    private record Write(double bytes, double countedAt) {}
+
+    /** @param threshold the lag threshold; positive */
+    public BacklogEstimator(InstanceKey host, double threshold) {
+        this.host = host;
+        this.threshold = threshold;
+    }
+
+    /** Records the bytes that the primary has written since its previous count. */
+    public void recordWrite(double bytes, double countedAt) {
+        if (bytes > 0) {
+            double merged = unapplied.size() < MAX_WRITES ? 0 : unapplied.removeLast().bytes;
+            unapplied.add(new Write(merged + bytes, countedAt));
+            unappliedBytes += bytes;
+            enqueue(bytes, countedAt);
+        }
+    }
+
+    private void enqueue(double bytes, double countedAt) {
+        queueEmptyAt = Math.max(queueEmptyAt, countedAt) + bytes / speed.bytesPerSecond(countedAt);
+    }
+
+    /** Records a probe of the replica, which has applied everything that was written until {@code appliedUntil}. */
+    public void recordProgress(double appliedUntil, double now) {
+        if (!unapplied.isEmpty() && unapplied.element().countedAt <= appliedUntil) {
+            releaseWrites(appliedUntil, now);
+        }
+        isOverdue = !unapplied.isEmpty() && now > nextStepDueAt(now);
+    }
+
+    /** Bytes are not cost: a small statement can keep the replica busy for long. So jobs also wait for a late step. */
+    private double nextStepDueAt(double now) {
+        double oldestAt = unapplied.element().countedAt;
+        double bytesOfStep = unapplied.stream()
+                .takeWhile(write -> write.countedAt <= oldestAt + usualStep.seconds() + NOISE * threshold / 2)
+                .mapToDouble(Write::bytes)
+                .sum();
+        double beganAt = Math.max(progressAt, oldestAt + usualDelay.seconds());
+        return beganAt + 1.5 * usualStep.seconds() + bytesOfStep / speed.bytesPerSecond(now) + NOISE * threshold;
+    }
+
+    private void releaseWrites(double appliedUntil, double now) {
+        double newestAt = unapplied.element().countedAt;
+        double busyTime = now - Math.max(progressAt, newestAt);
+        double bytes = 0;
+        while (!unapplied.isEmpty() && unapplied.element().countedAt <= appliedUntil) {
+            newestAt = unapplied.element().countedAt;
+            bytes += unapplied.remove().bytes;
+        }
+        unappliedBytes -= bytes;
+        usualStep.record(now - progressAt, threshold, now);
+        progressAt = now;
+
+        double drainTime = usualDelay.record(now - newestAt, threshold, now);
+        double queuedFor = now - newestAt - usualDelay.seconds();
+        if (drainTime > NOISE * threshold) {
+            drainUntil = now + drainTime;
+        }
+        speed.recordStep(bytes, busyTime, queuedFor > NOISE * threshold ? queuedFor : 0, now);
+
+        queueEmptyAt = newestAt + queuedFor;
+        unapplied.forEach(write -> enqueue(write.bytes, write.countedAt));
+    }
+
+    public Backlog estimate(double now) {
+        double queue = Math.max(0, queueEmptyAt - now);
+        double limit = Math.max(LIMIT * (threshold - usualDelay.seconds()), NOISE * threshold);
+        boolean mustWait = isOverdue || (now < drainUntil && queue > 0);
+        return new Backlog(
+                host,
+                unappliedBytes,
+                unappliedBytes / speed.bytesPerSecond(now),
+                unapplied.isEmpty() ? 0 : usualDelay.seconds() + queue,
+                Math.max(queue / limit, mustWait ? 1 : 0));
+    }
+}

@@ -1,0 +1,79 @@
+package dev.freno.core.backlog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import dev.freno.core.store.InstanceKey;
+import org.junit.jupiter.api.Test;
+
+/** Tests single estimates. {@code BacklogSimulationTest} tests the jobs that they pace. */
+class BacklogEstimatorTest {
+    private final BacklogEstimator estimator = new BacklogEstimator(new InstanceKey("db2", 3306), 1);
+    private double now = 100;
+
+    /** Lets the primary write for a while. The replica needs {@code slowness} seconds for each second of these writes. */
+    private void write(double seconds, double bytesPerSecond, double slowness) {
+        double start = now;
+        for (int step = 1; step <= 100 * seconds; step++) {
+            now = start + step / 100.0;
+            estimator.recordWrite(bytesPerSecond / 100, now);
+            if (step % 5 == 0) {
+                estimator.recordProgress(start + (now - start) / slowness, now);
+            }
+        }
+    }
+
+    private Backlog afterBurst(double bytes) {
+        estimator.recordWrite(bytes, now);
+        return estimator.estimate(now);
+    }
+
+    @Test
+    void backlogOfASlowReplicaIsItsMissingBytesDividedByItsSpeed() {
+        write(1, 20e6, 4);
+
+        Backlog backlog = estimator.estimate(now);
+        assertThat(backlog.bytes()).isCloseTo(15e6, withinPercentage(2));
+        assertThat(backlog.seconds()).isCloseTo(3, withinPercentage(15));
+        assertThat(backlog.isFull()).isTrue();
+    }
+
+    @Test
+    void burstFillsTheBacklogAtOnceUntilTheReplicaHasAppliedIt() {
+        assertThat(afterBurst(5e6).isFull()).isTrue();
+
+        estimator.recordProgress(now, now + 0.05);
+
+        assertThat(estimator.estimate(now + 0.05).fill()).isZero();
+    }
+
+    @Test
+    void speedOutlastsAPauseButNotAMinute() {
+        write(1, 50e6, 1);
+        write(10, 1e3, 1);
+        assertThat(afterBurst(1e6).isFull()).isFalse();
+
+        write(60, 1e3, 1);
+        assertThat(afterBurst(1e6).isFull()).isTrue();
+    }
+
+    @Test
+    void smallWriteThatTheReplicaDoesNotFinishFillsTheBacklog() {
+        write(1, 1e3, 1);
+        write(0.4, 1e3, Double.POSITIVE_INFINITY);
+
+        assertThat(estimator.estimate(now).isFull()).isTrue();
+    }
+
+    @Test
+    void writesBeyondTheLimitAreMergedWithoutLosingBytes() {
+        int writes = 3 * BacklogEstimator.MAX_WRITES;
+        for (int i = 1; i <= writes; i++) {
+            estimator.recordWrite(1, i);
+        }
+
+        estimator.recordProgress(writes - 1, writes);
+
+        assertThat(estimator.estimate(writes).bytes()).isEqualTo(writes - BacklogEstimator.MAX_WRITES + 1);
+    }
+}

@@ -4,6 +4,7 @@ import dev.freno.bench.FrenoNodeGroup;
 import dev.freno.bench.FrenoNodeProcess;
 import dev.freno.bench.StoresConfigJson;
 import dev.freno.bench.workers.Scene.Condition;
+import dev.freno.lab.ChildProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -32,7 +33,11 @@ public final class SceneNodes implements AutoCloseable {
             store = "postgresql/postgres";
             group = Optional.empty();
             nodes = List.of(FrenoNodeProcess.startForPostgres(
-                    serveCommandLine, port, directory, testbed.frenoAccount().password(), databaseOptions(testbed)));
+                    serveCommandLine,
+                    port,
+                    directory,
+                    testbed.frenoAccount().password(),
+                    databaseOptions(testbed, gate)));
             return;
         }
         String stores = StoresConfigJson.jsonForDatabaseType(
@@ -49,12 +54,13 @@ public final class SceneNodes implements AutoCloseable {
                 : List.of(FrenoNodeProcess.startStandalone(serveCommandLine, port, directory, stores));
     }
 
-    private static List<String> databaseOptions(Testbed testbed) {
-        return List.of(
+    private static List<String> databaseOptions(Testbed testbed, Gate gate) {
+        List<String> options = List.of(
                 "--database=postgresql://%s@%s/postgres"
                         .formatted(
                                 testbed.frenoAccount().name(), testbed.primary().address()),
                 "--max-lag=" + Math.round(THRESHOLD_SECONDS * 1_000) + "ms");
+        return gate.hasForesight ? options : ChildProcess.appendArguments(options, "--no-foresight");
     }
 
     private static String storeKeys(Scene scene, Gate gate) {

@@ -71,13 +71,20 @@ final class ReplicaDiscoveryFlags {
                     + " should not limit the turns (default: on; with --ignore load, replicas).")
     private TurnSettings.@Nullable Mode turns;
 
+    @Option(
+            names = "--no-foresight",
+            description =
+                    "With --database: refuse plain checks only by the lag, and not already by the replicas' backlog.")
+    private boolean noForesight;
+
     private record Options(
             Duration maxLag,
             List<InstanceKey> replicas,
             List<String> subscriberSlots,
             List<String> ignored,
             Duration forgetAfter,
-            TurnSettings.Mode turns)
+            TurnSettings.Mode turns,
+            boolean hasForesight)
             implements ReplicaWatchOptions {
         @Override
         public boolean ignoresReplicas() {
@@ -97,7 +104,13 @@ final class ReplicaDiscoveryFlags {
                     line,
                     Stream.concat(
                             Stream.of(
-                                    "--max-lag", "--replica", "--subscriber", "--ignore", "--forget-after", "--turns"),
+                                    "--max-lag",
+                                    "--replica",
+                                    "--subscriber",
+                                    "--ignore",
+                                    "--forget-after",
+                                    "--turns",
+                                    "--no-foresight"),
                             Stream.of(dependent)),
                     "only with --database; otherwise the configuration decides that");
         }
@@ -164,7 +177,9 @@ final class ReplicaDiscoveryFlags {
             List<InstanceKey> seeds =
                     url.servers().size() > 1 ? url.servers() : database.url().servers();
             SeededStore store = new SeededStore(
-                    database, seeds, new Options(maxLag, named, slots, ignored, validForgetAfter, chooseTurnMode()));
+                    database,
+                    seeds,
+                    new Options(maxLag, named, slots, ignored, validForgetAfter, chooseTurnMode(), !noForesight));
             // Build the store's configuration now, to fail early if the database's name is not a valid store name.
             var _ = store.storeConfig();
             return store;

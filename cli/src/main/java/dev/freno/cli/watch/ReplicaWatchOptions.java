@@ -45,4 +45,9 @@ public interface ReplicaWatchOptions {
     default boolean ignoresServer(InstanceKey server) {
         return ignored().contains(server.toString()) || ignored().contains(server.host());
     }
+
+    /** Returns whether the service's store refuses plain checks by the backlog. */
+    default boolean hasForesight() {
+        return true;
+    }
 }

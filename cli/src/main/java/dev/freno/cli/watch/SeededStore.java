@@ -86,8 +86,9 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
     }
 
     private StoreDefinition define() {
-        StoreDefinition definition =
-                new StoreDefinition(database, storeKey().name(), seeds, options).withHostsAsSeeds();
+        StoreDefinition definition = new StoreDefinition(database, storeKey().name(), seeds, options)
+                .withHostsAsSeeds()
+                .withForesight(options.hasForesight());
         if (options.turns() != TurnSettings.DEFAULT.mode()) {
             definition.withTurns(options.turns());
         }

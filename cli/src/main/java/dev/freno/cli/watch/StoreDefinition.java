@@ -65,6 +65,11 @@ final class StoreDefinition {
         return this;
     }
 
+    StoreDefinition withForesight(boolean isOn) {
+        cluster.put("Foresight", isOn);
+        return this;
+    }
+
     /** Sets the key {@code Turns}. */
     StoreDefinition withTurns(TurnSettings.Mode mode) {
         cluster.put("Turns", mode.name().toLowerCase(Locale.ROOT));

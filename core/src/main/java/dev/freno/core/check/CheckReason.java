@@ -15,8 +15,8 @@ public enum CheckReason {
     NO_LEADER,
     NO_APP,
     /**
-     * The lag is growing, and would exceed the threshold even if writes stopped now. Reported only if {@code Foresight}
-     * is enabled in the configuration.
+     * A replica's backlog is too large, or, without byte counts, its lag grows so fast that it would pass the threshold.
+     * Only plain write checks of a store with {@code Foresight} get this reason.
      */
     THRESHOLD_AHEAD,
     /** The store would refuse the check, but an operator has exempted this app. */

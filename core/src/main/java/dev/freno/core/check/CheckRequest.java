@@ -37,6 +37,10 @@ public record CheckRequest(
     public enum CheckOrigin {
         /** The check was sent by an app over the network. */
         CLIENT,
+        /** A client's request for a turn. The turns follow the backlog themselves, so {@code Foresight} does not apply. */
+        WORKER,
+        /** freno asks how a client would be answered, apart from {@code Foresight}, whose refusals are normal pacing. */
+        STORE_HEALTH,
         /**
          * The check was made by freno itself, not by an app. The answer depends only on the store's metrics, and
          * ignores throttle rules, priorities and other freno groups.
@@ -73,6 +77,20 @@ public record CheckRequest(
 
     public static CheckRequest forWriteCheck(String app, String storeType, String storeName) {
         return new CheckRequest(app, storeType, storeName, null, false, false, CheckOrigin.CLIENT);
+    }
+
+    public CheckRequest withOrigin(CheckOrigin other) {
+        return new CheckRequest(
+                app,
+                foldedApp,
+                storeType,
+                storeName,
+                requestedStoreName,
+                isRead,
+                threshold,
+                allowsUnknownStore,
+                lowPriority,
+                other);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.freno.core.check;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.reading.LagTrend;
 import dev.freno.core.reading.MetricAggregate;
@@ -156,7 +157,7 @@ public final class Decision {
      */
     public static boolean blocksLowPriorityChecks(CheckRequest request, CheckVerdict verdict) {
         return verdict.exceedsThreshold()
-                && request.origin() == CheckOrigin.CLIENT
+                && request.origin() != CheckOrigin.INTERNAL
                 && !request.isRead()
                 && !request.lowPriority();
     }
@@ -280,13 +281,15 @@ public final class Decision {
             CheckRequest request, StoreState store, long nowNanos) {
         List<MetricSpec> metrics = store.spec().metrics();
         Double requestedThreshold = request.threshold();
+        boolean isPlainWrite = request.origin() == CheckOrigin.CLIENT && !request.isRead();
         MetricSpec first = metrics.getFirst();
         MetricAggregate aggregate = store.aggregates().getFirst();
         MetricCheckResult found = evaluateAgainstThreshold(
                 first,
                 requestedThreshold == null ? first.threshold() : requestedThreshold,
-                first.foresight() && !request.isRead(),
+                first.foresight() && isPlainWrite,
                 aggregate,
+                request.isRead() ? null : store.backlogs().get(first.name()),
                 nowNanos);
         // After high lag, a store keeps refusing writes until it has been healthy for the configured recovery period.
         // Checks for permission to read pass during that period, because reads add no lag.
@@ -305,18 +308,24 @@ public final class Decision {
             findings.add(evaluateAgainstThreshold(
                     metric,
                     requestedThreshold != null && metric.isStandbyLag() ? requestedThreshold : metric.threshold(),
-                    metric.foresight(),
+                    metric.foresight() && isPlainWrite,
                     store.aggregates().get(i),
+                    request.isRead() ? null : store.backlogs().get(metric.name()),
                     nowNanos));
         }
         return List.copyOf(findings);
     }
 
     private static MetricCheckResult evaluateAgainstThreshold(
-            MetricSpec metric, double threshold, boolean foresight, MetricAggregate aggregate, long nowNanos) {
+            MetricSpec metric,
+            double threshold,
+            boolean foresight,
+            MetricAggregate aggregate,
+            @Nullable Backlog backlog,
+            long nowNanos) {
         return switch (aggregate) {
             case MetricAggregate.HighestValue collected ->
-                compareWithThreshold(metric, threshold, foresight, collected, nowNanos);
+                compareWithThreshold(metric, threshold, foresight, collected, backlog, nowNanos);
             case MetricAggregate.Failed failed -> {
                 Failure failure = failed.failure();
                 CheckReason reason =
@@ -349,8 +358,9 @@ public final class Decision {
             double threshold,
             boolean foresight,
             MetricAggregate.HighestValue collected,
+            @Nullable Backlog backlog,
             long nowNanos) {
-        double load = computeLoadRatio(collected, threshold);
+        double load = computeLoadRatio(collected, backlog, threshold);
         LagTrend oldest = collected.oldest();
         LagTrend rising = collected.rising();
         CheckReason reason = CheckReason.OK;
@@ -377,7 +387,10 @@ public final class Decision {
             host = oldest.host();
             atNanos = oldest.latest().atNanos();
             load = Math.max(load, MetricCheckResult.ratioToThreshold(value, threshold));
-        } else if (foresight && rising != null && load > 1) {
+        } else if (foresight && backlog != null && backlog.isFull()) {
+            reason = CheckReason.THRESHOLD_AHEAD;
+            host = backlog.host();
+        } else if (foresight && backlog == null && rising != null && load > 1) {
             reason = CheckReason.THRESHOLD_AHEAD;
             value = rising.latest().value();
             host = rising.host();
@@ -387,15 +400,29 @@ public final class Decision {
                 ? 0
                 : metric.measure().isSpaceUsage() && load <= 1 ? Math.min(load, FULL_SPEED_LOAD) : load;
         return new MetricCheckResult(
-                metric.name(), reason, value, threshold, host, readingAgeNanos(atNanos, nowNanos), failure, load, pace);
+                metric.name(),
+                reason,
+                value,
+                threshold,
+                host,
+                readingAgeNanos(atNanos, nowNanos),
+                failure,
+                load,
+                pace,
+                backlog);
     }
 
     /**
-     * Returns a metric's load: its highest value divided by the threshold. For a host with growing lag, the growth in
-     * seconds per second is added to that host's load, and the higher of the two loads is returned.
+     * Returns a metric's load: its highest value divided by the threshold. For a lag, the load is at least the lag
+     * that the backlog predicts, divided by the threshold. Without a backlog, a host's growth in seconds per second is
+     * added to its load instead.
      */
-    private static double computeLoadRatio(MetricAggregate.HighestValue collected, double threshold) {
+    private static double computeLoadRatio(
+            MetricAggregate.HighestValue collected, @Nullable Backlog backlog, double threshold) {
         double load = MetricCheckResult.ratioToThreshold(collected.value(), threshold);
+        if (backlog != null) {
+            return Math.max(load, backlog.predictedLag() / threshold);
+        }
         LagTrend rising = collected.rising();
         return rising == null
                 ? load

@@ -1,5 +1,6 @@
 package dev.freno.core.check;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param host the host that reported the value or failed; null if there is none
  * @param ageNanos the age of the value or of the failed probe; {@link #NO_AGE} if there is neither
  * @param failure the kind of failure; null if nothing failed
- * @param load the value divided by the threshold, plus the seconds that a growing lag gains per second. It makes
+ * @param load the value divided by the threshold; for a lag, more if its backlog or growth predicts more. It makes
  *     metrics of different units comparable: 0 is idle, and above 1 the threshold is exceeded or about to be
  * @param pace the load that is reported to jobs, which slow down as it rises. It is lower than {@code load} if slower
  *     writes would not help, as with disk space below its limit
+ * @param backlog the fullest backlog of the replicas of a lag metric; null while it is not measured
  */
 public record MetricCheckResult(
         String metric,
@@ -29,7 +31,8 @@ public record MetricCheckResult(
         long ageNanos,
         @Nullable ProbeFailureKind failure,
         double load,
-        double pace) {
+        double pace,
+        @Nullable Backlog backlog) {
     /**
      * The upper limit of the load (a metric's value divided by its threshold) that is reported to clients. Without a
      * limit, a threshold of 0 would give an infinite load.
@@ -51,7 +54,7 @@ public record MetricCheckResult(
             long ageNanos,
             @Nullable ProbeFailureKind failure,
             double load) {
-        this(metric, reason, value, threshold, host, ageNanos, failure, load, load);
+        this(metric, reason, value, threshold, host, ageNanos, failure, load, load, null);
     }
 
     /**
@@ -97,7 +100,7 @@ public record MetricCheckResult(
     }
 
     MetricCheckResult withReason(CheckReason other) {
-        return new MetricCheckResult(metric, other, value, threshold, host, ageNanos, failure, load, pace);
+        return new MetricCheckResult(metric, other, value, threshold, host, ageNanos, failure, load, pace, backlog);
     }
 
     /**
@@ -105,10 +108,10 @@ public record MetricCheckResult(
      * value is displayed but never refuses a write.
      */
     MetricCheckResult asNonBlocking() {
-        return new MetricCheckResult(metric, CheckReason.OK, value, threshold, host, ageNanos, failure, 0, 0);
+        return new MetricCheckResult(metric, CheckReason.OK, value, threshold, host, ageNanos, failure, 0, 0, backlog);
     }
 
     public MetricCheckResult withAge(long otherNanos) {
-        return new MetricCheckResult(metric, reason, value, threshold, host, otherNanos, failure, load, pace);
+        return new MetricCheckResult(metric, reason, value, threshold, host, otherNanos, failure, load, pace, backlog);
     }
 }

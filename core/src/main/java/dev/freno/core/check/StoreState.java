@@ -1,10 +1,12 @@
 package dev.freno.core.check;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,14 +15,16 @@ import org.jspecify.annotations.Nullable;
  * @param aggregates one aggregate for each of the store's metrics, in the configured order
  * @param readOnlyPrimary the primary if it is read-only; null if it is writable or is not monitored
  * @param recovering whether the store has refused writes, and has not yet been healthy for its recovery period
+ * @param backlogs for the name of each lag metric, the fullest backlog of its replicas; empty while none is measured
  */
 public record StoreState(
         StoreSpec spec,
         List<MetricAggregate> aggregates,
         @Nullable InstanceKey readOnlyPrimary,
-        boolean recovering) {
+        boolean recovering,
+        Map<String, Backlog> backlogs) {
     public StoreState(StoreSpec spec, List<MetricAggregate> aggregates, @Nullable InstanceKey readOnlyPrimary) {
-        this(spec, aggregates, readOnlyPrimary, false);
+        this(spec, aggregates, readOnlyPrimary, false, Map.of());
     }
 
     /** Creates the state of a store whose primary is not known to be read-only. */
@@ -30,6 +34,7 @@ public record StoreState(
 
     public StoreState {
         aggregates = List.copyOf(aggregates);
+        backlogs = Map.copyOf(backlogs);
         if (aggregates.size() != spec.metrics().size()) {
             throw new IllegalArgumentException(spec.key() + " has "
                     + spec.metrics().size() + " metrics, not " + aggregates.size() + " aggregates");
@@ -87,7 +92,11 @@ public record StoreState(
     }
 
     public StoreState withRecoveringFromOverload(boolean latest) {
-        return latest == recovering ? this : new StoreState(spec, aggregates, readOnlyPrimary, latest);
+        return latest == recovering ? this : new StoreState(spec, aggregates, readOnlyPrimary, latest, backlogs);
+    }
+
+    public StoreState withBacklogs(Map<String, Backlog> latest) {
+        return new StoreState(spec, aggregates, readOnlyPrimary, recovering, latest);
     }
 
     /** Returns the state of a store that has no readings yet. */

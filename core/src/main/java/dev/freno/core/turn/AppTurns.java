@@ -1,41 +1,92 @@
 package dev.freno.core.turn;
 
-import dev.freno.core.turn.TurnRule.Activity;
-import dev.freno.core.turn.TurnRule.ChunkWeight;
-import dev.freno.core.turn.TurnRule.TurnLength;
-import dev.freno.core.turn.TurnRule.Window;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /** One app's account in a {@link TurnLedger}, which is its only writer. */
 public final class AppTurns {
+    /** After this time without a request, an app always starts with small limits again. */
+    static final double IDLE_SECONDS = 3;
+
+    private static final double MIN_PAUSE = 0.05;
+    private static final double ROUNDS_PER_RESET = 40;
+
     final boolean isLowPriority;
     /** The turns that have neither ended nor timed out, oldest first. */
     final SequencedSet<Turn> running = new LinkedHashSet<>();
-    /** The turns that have timed out, but whose chunks may still be running on the primary, oldest first. */
-    final SequencedSet<Turn> overdue = new LinkedHashSet<>();
+    /** The turns that have ended or timed out, and that the replicas have not yet applied. */
+    int unapplied;
 
-    Window window = Window.INITIAL;
-    TurnLength length = TurnLength.UNKNOWN;
-    Activity activity = Activity.NONE;
-    ChunkWeight weight = ChunkWeight.UNKNOWN;
-    int inFlight;
-    /** The sum of the chunk times of the turns that have ended, and that the replicas have not yet applied. */
     double unappliedChunkTime;
 
+    Window window = new Window();
+    final TurnTimeout timeout = new TurnTimeout();
+    /** The time that a replica needs for one turn. Other writes only add to a delay, so this is the lowest value. */
     double turnCost = Double.POSITIVE_INFINITY;
+
+    /** The count of allowed plain checks up to which the app has had a turn for each. */
+    long matchedChecks;
+
     double grantedAt = Double.NEGATIVE_INFINITY;
-    double appliedAt = Double.NEGATIVE_INFINITY;
+    double endedAt = Double.NEGATIVE_INFINITY;
+    /** When a worker last asked or waited for a turn, or ended one. */
+    double activeAt = Double.NEGATIVE_INFINITY;
+
     double resetAt = Double.NEGATIVE_INFINITY;
+    /** Whether the app's latest request found no room. */
+    boolean isWaiting;
 
     public AppTurns(boolean isLowPriority) {
         this.isLowPriority = isLowPriority;
     }
 
     public int runningTurns() {
-        return running.size() + (length.isKnown() ? overdue.size() : 0);
+        return running.size();
     }
 
-    /** A granted turn. The number tells apart the turns that are granted at the same instant. */
-    record Turn(AppTurns app, long number, double grantedAt, double reuseTime) {}
+    /** Returns how many turns the app may have in flight. */
+    public double windowSize() {
+        return window.size();
+    }
+
+    /** Returns the delay, in seconds, that the app's window aims at; 0 until a turn has been applied. */
+    public double targetDelay() {
+        return window.targetDelay();
+    }
+
+    /**
+     * Returns whether a request after a pause may come from another job, with heavier chunks. A reset costs speed, so an
+     * app that pauses often is reset only now and then.
+     */
+    boolean mayBeNewJob(double usualDelay, double now) {
+        double round = MIN_PAUSE + usualDelay + 1.5 * timeout.meanRunTime();
+        boolean isIdle = now - activeAt > Math.max(IDLE_SECONDS, round);
+        boolean hasPaused = !isWaiting && timeout.meanRunTime() > 0 && now - activeAt > round;
+        return isIdle || (hasPaused && now - resetAt > ROUNDS_PER_RESET * round);
+    }
+
+    int inFlight() {
+        return running.size() + unapplied;
+    }
+
+    void reset(double now) {
+        window = new Window();
+        turnCost = Double.POSITIVE_INFINITY;
+        timeout.prepareForNextJob();
+        resetAt = now;
+    }
+
+    double meanUnappliedChunkTime() {
+        return unapplied == 0 ? 0 : unappliedChunkTime / unapplied;
+    }
+
+    record Turn(AppTurns app, String worker, double grantedAt, double reuseTime) {
+        /** A longer turn often includes a pause of its worker. */
+        private static final double MAX_CHUNK_TIME = 0.25;
+
+        /** Only the time after the reuse belongs to a single chunk. That time can be short by chance. */
+        double estimateChunkTime(double runTime) {
+            return Math.min(Math.max(runTime - reuseTime, runTime / 4), MAX_CHUNK_TIME);
+        }
+    }
 }

@@ -96,7 +96,7 @@ class DecisionPropertyTest {
                 HostIgnoreRules.NONE,
                 0,
                 new StoreSpec.CheckPolicy(required, null, false));
-        return new StoreState(spec, aggregates, random.nextInt(8) == 0 ? HOST : null, random.nextInt(8) == 0);
+        return new StoreState(spec, aggregates, random.nextInt(8) == 0 ? HOST : null, random.nextInt(8) == 0, Map.of());
     }
 
     private static Map<StoreKey, CheckInputs.RequiredStore> anyOthers(RandomGenerator random) {

@@ -3,6 +3,7 @@ package dev.freno.core.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.reading.AggregationResult;
 import dev.freno.core.reading.HostReading;
@@ -27,6 +28,7 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +153,36 @@ class DecisionTest {
     }
 
     @Test
+    void fullBacklogRefusesOnlyPlainWriteChecksWithForesightAndKeepsTheValue() {
+        Map<String, Backlog> full = Map.of("lag", new Backlog(HOST, 1.2e6, 0.6, 0.65, 1.2));
+        StoreState store = lagging(0.05, 0, true).withBacklogs(full);
+
+        var refused = (CheckVerdict.MetricsVerdict) decideAfter(write("a"), store, 0);
+
+        assertThat(refused.reason()).isEqualTo(CheckReason.THRESHOLD_AHEAD);
+        assertThat(refused.lag().value()).isEqualTo(0.05);
+        assertThat(refused.highestLoadRatio()).isEqualTo(0.65);
+        assertThat(List.of(
+                        decideAfter(read(1), store, 0),
+                        decideAfter(write("a").withOrigin(CheckRequest.CheckOrigin.WORKER), store, 0),
+                        decideAfter(write("a").withOrigin(CheckRequest.CheckOrigin.STORE_HEALTH), store, 0),
+                        decideAfter(write("a"), lagging(0.05, 0, false).withBacklogs(full), 0)))
+                .allMatch(CheckVerdict::isAllowed);
+    }
+
+    @Test
+    void emptyBacklogReplacesTheTrendButNotTheThreshold() {
+        Map<String, Backlog> empty = Map.of("lag", new Backlog(HOST, 0, 0, 0, 0));
+
+        assertThat(decideAfter(write("a"), lagging(0.5, 0.6, true).withBacklogs(empty), 0)
+                        .reason())
+                .isEqualTo(CheckReason.OK);
+        assertThat(decideAfter(write("a"), lagging(1.1, 0, true).withBacklogs(empty), 0)
+                        .reason())
+                .isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+    }
+
+    @Test
     void exemptionOverridesAnExceededThresholdButNotErrorsOrThrottles() {
         CheckVerdict exceeded = decide(write("a"), exempt(store(TOO_HIGH), true));
         assertThat(exceeded).isEqualTo(new CheckVerdict.Exempt(EXEMPTION, (CheckVerdict.MetricsVerdict)
@@ -186,7 +218,7 @@ class DecisionTest {
         assertThat(decide(lowPriority(null), exempt(recovering, true)))
                 .returns(CheckReason.EXEMPT, CheckVerdict::reason);
         assertThat(decide(internal(), exempt(recovering, true))).returns(CheckReason.RECOVERING, CheckVerdict::reason);
-        StoreState readOnly = new StoreState(state.spec(), state.aggregates(), HOST, true);
+        StoreState readOnly = new StoreState(state.spec(), state.aggregates(), HOST, true, Map.of());
         assertThat(decide(write("a"), exempt(readOnly, true))).returns(CheckReason.READ_ONLY, CheckVerdict::reason);
     }
 

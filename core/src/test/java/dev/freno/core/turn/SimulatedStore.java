@@ -1,5 +1,7 @@
 package dev.freno.core.turn;
 
+import dev.freno.core.backlog.BacklogEstimator;
+import dev.freno.core.store.InstanceKey;
 import dev.freno.core.turn.SimulatedApp.Gate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,6 +39,7 @@ final class SimulatedStore {
     /** Whether speeds and shares are measured in bytes, and not in the chunks' time on the primary. */
     boolean isWorkInBytes;
 
+    boolean hasForesight;
     double measureLagFrom;
     double worstLag;
     final SimulatedTime time;
@@ -50,6 +53,9 @@ final class SimulatedStore {
     private SimulatedReplica replica;
     private double lackedAtLastStep = Double.POSITIVE_INFINITY;
     private double probedPosition;
+    private BacklogEstimator backlog;
+    private double uncountedBytes;
+    private double backlogFill;
     private int runningChunks;
     private int workerIds;
 
@@ -88,6 +94,8 @@ final class SimulatedStore {
         if (replicaStep > 0) {
             time.repeat(replicaStep, () -> lackedAtLastStep = replica.oldestUnapplied(time.now));
         }
+        backlog = new BacklogEstimator(new InstanceKey("db2", 3306), threshold);
+        time.repeat(0.01 * threshold, this::countBytes);
         time.repeat(0.05, this::probeReplica);
         time.repeat(0.05, () -> ledger.recordActiveSessions(countSessions(), ledger.possibleChunks(), time.clock()));
         time.repeat(0.01, this::runTimer);
@@ -107,11 +115,21 @@ final class SimulatedStore {
         while (!positions.isEmpty() && positions.element() < oldestLacked) {
             probedPosition = positions.remove();
         }
+        backlog.recordProgress(time.clock() - (time.now - probedPosition), time.clock());
+    }
+
+    /** The node counts bytes only while jobs ask. */
+    private void countBytes() {
+        if (time.now > 0) {
+            backlog.recordWrite(uncountedBytes, time.clock());
+            backlogFill = backlog.estimate(time.clock()).fill();
+        }
+        uncountedBytes = 0;
     }
 
     private void runTimer() {
         ledger.expireTurns(time.clock());
-        ledger.recordLag(time.now - probedPosition, threshold, time.clock());
+        ledger.recordLag(time.now - probedPosition, threshold, backlogFill, time.clock());
         worstLag = time.now < measureLagFrom ? 0 : Math.max(worstLag, time.now - replica.oldestUnapplied(time.now));
         admitWorkers();
     }
@@ -131,9 +149,9 @@ final class SimulatedStore {
     }
 
     boolean checkPlainly() {
-        boolean isAllowed = isWithinThreshold();
+        boolean isAllowed = isWithinThreshold() && !(paces && hasForesight && backlogFill >= 1);
         if (isAllowed) {
-            ledger.recordPlainWrite(time.clock());
+            ledger.recordPlainWrite();
         }
         return isAllowed;
     }
@@ -143,13 +161,13 @@ final class SimulatedStore {
     }
 
     void enqueue(SimulatedApp app, String worker) {
-        ledger.endTurn(worker, time.clock());
+        ledger.endTurn(worker, false, time.clock());
         waiting.computeIfAbsent(app, _ -> new ArrayDeque<>()).add(worker);
         admitWorkers();
     }
 
     void reportDone(String worker) {
-        ledger.endTurn(worker, time.clock());
+        ledger.endTurn(worker, true, time.clock());
         admitWorkers();
     }
 
@@ -192,6 +210,7 @@ final class SimulatedStore {
     }
 
     private double replicate(double beganAt, double bytes, double cost) {
+        uncountedBytes += bytes;
         lackedAtLastStep = Math.min(lackedAtLastStep, time.now);
         return replica.receive(beganAt, time.now, distance.applyAsDouble(time.now), cost);
     }

@@ -22,13 +22,14 @@ class TurnLedgerTest {
     @Test
     void turnThatEndsAfterItsTimeoutWaitsForTheReplicasAgain() {
         ledger.grantTurn(app, "w1", false, 0);
-        ledger.expireTurns(2);
-        ledger.recordLag(0, 1, 2.1);
+        ledger.expireTurns(12);
+        ledger.recordLag(0, 1, 0, 12.1);
         assertThat(ledger.inFlight()).isZero();
-        ledger.endTurn("w1", 5);
-        ledger.recordLag(0.5, 1, 5.4);
+
+        ledger.endTurn("w1", false, 15);
+        ledger.recordLag(0.5, 1, 0, 15.4);
         assertThat(ledger.inFlight()).isOne();
-        ledger.recordLag(0.5, 1, 5.6);
+        ledger.recordLag(0.5, 1, 0, 15.6);
         assertThat(ledger.inFlight()).isZero();
     }
 
@@ -37,8 +38,8 @@ class TurnLedgerTest {
         int chunks = 0;
         for (int step = 0; step < 260 * 20; step++) {
             double now = step / 20.0;
-            ledger.endTurn("w1", now);
-            ledger.recordLag(lagByTime.applyAsDouble(now), 60, now);
+            ledger.endTurn("w1", false, now);
+            ledger.recordLag(lagByTime.applyAsDouble(now), 60, 0, now);
             if (ledger.requestRoom(app, now) == TurnLimit.NONE) {
                 ledger.grantTurn(app, "w1", false, now);
                 chunks += now >= 250 ? 1 : 0;
@@ -63,17 +64,16 @@ class TurnLedgerTest {
     void turnsWithoutReplicasDoNotDelayTheTurnsAfterAReplicaHasReturned() {
         // Each grant moved the time of the next grant further ahead, so the app waited for minutes.
         countChunks(_ -> 0.1);
-        ledger.endTurn("w1", 260);
-        ledger.recordLag(0, 1, 260.6);
-        assertThat(app.window.spacing()).isPositive();
+        ledger.endTurn("w1", false, 260);
+        ledger.recordLag(0, 1, 0, 260.6);
 
         ledger.recordNoReplicas();
         for (int turn = 0; turn < 10_000; turn++) {
             ledger.grantTurn(app, "w1", false, 261 + turn / 1000.0);
         }
-        ledger.endTurn("w1", 271);
+        ledger.endTurn("w1", false, 271);
         ledger.recordNoReplicas();
-        ledger.recordLag(0, 1, 272);
+        ledger.recordLag(0, 1, 0, 272);
 
         assertThat(ledger.requestRoom(app, 272)).isEqualTo(TurnLimit.NONE);
     }
@@ -82,17 +82,18 @@ class TurnLedgerTest {
     void turnThatEndedBeforeTheFirstLagDoesNotMakeLaterTurnsInfinitelyHeavy() {
         // Without a threshold, the chunk time of that turn was 0.
         ledger.grantTurn(app, "w1", false, 0);
-        ledger.endTurn("w1", 0.002);
-        ledger.recordLag(0, 1, 0.05);
+        ledger.endTurn("w1", false, 0.002);
+        ledger.recordLag(0, 1, 0, 0.05);
         ledger.grantTurn(app, "w1", false, 0.05);
-        ledger.endTurn("w1", 0.052);
+        ledger.endTurn("w1", false, 0.052);
         assertThat(ledger.requestRoom(app, 0.052)).isEqualTo(TurnLimit.NONE);
     }
 
     @Test
     void newAppDoesNotWaitForTheUnendedTurnsOfAnotherApp() {
         // Two silent workers filled the window of a healthy store for more than a second.
-        ledger.recordLag(0, 1, 0);
+        ledger.recordLag(0, 1, 0, 0);
+        ledger.requestRoom(app, 0);
         ledger.grantTurn(app, "w1", false, 0);
         ledger.grantTurn(app, "w2", false, 0);
         assertThat(ledger.requestRoom(app, 0)).isEqualTo(TurnLimit.REPLICA);
@@ -101,7 +102,7 @@ class TurnLedgerTest {
 
     @Test
     void turnWithoutReplicasIsReusedWhateverTheLastLagWas() {
-        ledger.recordLag(5, 1, 0);
+        ledger.recordLag(5, 1, 0, 0);
         ledger.recordNoReplicas();
         assertThat(ledger.grantTurn(app, "w1", true, 0)).isEqualTo(0.15);
     }
@@ -112,9 +113,9 @@ class TurnLedgerTest {
         for (int turn = 0; ledger.requestRoom(app, 260) == TurnLimit.NONE; turn++) {
             ledger.grantTurn(app, "more" + turn, false, 260);
         }
-        TurnRule.Window before = app.window;
+        double before = app.windowSize();
         ledger.requestRoom(app, 260.5);
-        assertThat(app.window).isEqualTo(before).isNotEqualTo(TurnRule.Window.INITIAL);
+        assertThat(app.windowSize()).isEqualTo(before).isGreaterThan(Window.INITIAL_SIZE);
     }
 
     /** Runs a turn every 50 ms until second 10, each for a new worker, while the replicas keep up. */
@@ -122,11 +123,13 @@ class TurnLedgerTest {
         for (int step = 0; step < 200; step++) {
             double now = step / 20.0;
             ledger.expireTurns(now);
-            ledger.recordLag(0.01, 1, now);
-            ledger.grantTurn(app, "w" + step, false, now);
+            ledger.recordLag(0.01, 1, 0, now);
+            if (ledger.requestRoom(app, now) == TurnLimit.NONE) {
+                ledger.grantTurn(app, "w" + step, false, now);
+            }
         }
-        ledger.expireTurns(10.1);
-        ledger.recordLag(0.01, 1, 10.15);
+        ledger.expireTurns(10.3);
+        ledger.recordLag(0.01, 1, 0, 10.35);
     }
 
     @Test
@@ -141,15 +144,40 @@ class TurnLedgerTest {
     @Test
     void nextJobKeepsToItsWindowBesidePlainWritersUntilItsTurnsAreMeasured() {
         runSilentWorkers();
-        ledger.recordLag(2, 1, 20);
+        ledger.recordLag(2, 1, 0, 20);
+        ledger.requestRoom(app, 20.1);
         ledger.grantTurn(app, "next1", false, 20.1);
         ledger.grantTurn(app, "next2", false, 20.1);
-        ledger.recordPlainWrite(20.2);
+        ledger.recordPlainWrite();
         assertThat(ledger.requestRoom(app, 20.2)).isEqualTo(TurnLimit.REPLICA);
     }
 
     @Test
+    void fullBacklogHoldsAnAppWhoseWindowHasRoom() {
+        ledger.recordLag(0, 1, 1, 0);
+        assertThat(ledger.requestRoom(app, 0)).isEqualTo(TurnLimit.REPLICA);
+
+        ledger.recordLag(0, 1, 0.9, 0);
+        assertThat(ledger.requestRoom(app, 0)).isEqualTo(TurnLimit.NONE);
+    }
+
+    @Test
+    void turnIsReusedOnlyWhileTheBacklogAndTheLagLeaveRoom() {
+        double withoutBacklog = reuseTimeAt(0, 0);
+
+        assertThat(reuseTimeAt(0, 0.8)).isPositive().isLessThan(withoutBacklog / 4);
+        assertThat(reuseTimeAt(0, 1.5)).isZero();
+        assertThat(reuseTimeAt(0.995, 0)).isLessThan(0.0051);
+    }
+
+    private double reuseTimeAt(double lag, double backlogFill) {
+        ledger.recordLag(lag, 1, backlogFill, 0);
+        return ledger.grantTurn(app, "w1", true, 0);
+    }
+
+    @Test
     void overloadedPrimaryLeavesEachAppOneTurn() {
+        ledger.requestRoom(app, 0);
         ledger.grantTurn(app, "w1", false, 0);
         for (int count = 0; count < 100; count++) {
             ledger.recordActiveSessions(count * count, 1, 0);

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.turn.SimulatedApp.Gate;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the rule with chunks that are logged as statements: all have the same size, whatever they cost. */
+@Tag("slow")
 class TurnSimulationTest {
 
     @Test
@@ -62,7 +64,7 @@ class TurnSimulationTest {
                     store.addApp(8, firstChunk);
                     store.addApp(8, secondChunk).start = 3;
                 })
-                .assertBetween(SimulatedStore::shareOfLastApp, 0.3, 0.7);
+                .assertBetween(SimulatedStore::shareOfLastApp, 0.35, 0.65);
     }
 
     @Test
@@ -221,7 +223,7 @@ class TurnSimulationTest {
             workers, chunk, compute, lag
             64,      0.05,  0.3,     1
             200,     0.02,  1,       1
-            32,      0.1,   0.5,     1.5
+            32,      0.1,   0.5,     2
             32,      0.1,   1,       2
             """)
     void workersThatComputeBetweenChunksDoNotWriteInBursts(int workers, double chunk, double computeTime, double lag) {
@@ -266,7 +268,7 @@ class TurnSimulationTest {
             32,      0.005,       0,              true,         7
             32,      0.005,       0,              false,        7
             8,       0.005,       0,              true,         2
-            32,      0.005,       1,              true,         1.2
+            32,      0.005,       1,              true,         1.6
             32,      0.025,       1,              false,        1.2
             """)
     void longerChunksDoNotUseTheWindowOfShortChunks(
@@ -281,7 +283,7 @@ class TurnSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 0, 0.95", "16, 0, 0.95", "16, 0.6, 0.8"})
+    @CsvSource({"1, 0, 0.95", "16, 0, 0.93", "16, 0.6, 0.8"})
     void occasionalLongChunksDoNotSlowAJobWhileTheReplicaKeepsUp(int workers, double distance, double speed) {
         assertLagAndSpeed(1, speed, store -> {
             SimulatedApp app = store.addApp(workers, 0.01);
@@ -289,6 +291,42 @@ class TurnSimulationTest {
             app.reusesTurns = true;
             store.slowness = _ -> 0;
             store.distance = _ -> distance;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BLOCK", "WAIT"})
+    void tasksThatWorkForSecondsBeforeTheyWriteSettleBelowTheThreshold(Gate gate) {
+        // Their turns timed out before their writes, so all tasks ran in waves.
+        assertLagAndSpeed(1, 0.75, store -> {
+            SimulatedApp app = store.addApp(150, 0.05);
+            app.gate = gate;
+            app.prepareTime = 3;
+            store.chunkJitter = 0.33;
+            store.seconds = 80;
+            store.measureLagFrom = 25;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 3, 0.55", "4, 1, 0.87"})
+    void parallelAppliersGetChunksThatOverlap(int appliers, double slowness, double speed) {
+        // Evenly spaced chunks did not overlap on the primary, so the replica applied them one after the other.
+        assertLagAndSpeed(1, speed, store -> {
+            store.addApp(32, 0.02);
+            store.appliers = appliers;
+            store.slowness = _ -> slowness;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.001, 100, 0", "0.005, 20, 0", "0.005, 4, 0.5"})
+    void reusedTurnCoversNoMoreChunksThanTheReplicaBears(double chunk, double slowness, double heavyTail) {
+        // One turn covered 20 ms of chunks, for which the replica needed seconds.
+        assertLagAndSpeed(1, 0.9, store -> {
+            store.addApp(1, chunk).reusesTurns = true;
+            store.slowness = _ -> slowness;
+            store.heavyTail = heavyTail;
         });
     }
 

@@ -390,6 +390,7 @@ final class StoreConfigReader {
         return switch (defaults.refusalPolicy()) {
             case ALWAYS -> false;
             case WITH_THRESHOLD -> !hasThreshold(metric, defaults, isFirst);
+            case WITHOUT_FORESIGHT -> metric.readBoolean("Foresight") && !hasThreshold(metric, defaults, isFirst);
             case NEVER -> true;
         };
     }

@@ -91,6 +91,8 @@ public interface StoreKind {
             ALWAYS,
             /** The metric refuses writes only if a threshold is configured, because no default suits every server. */
             WITH_THRESHOLD,
+            /** Unless the metric has a threshold of its own, it leaves its job to {@code Foresight}, if that is on. */
+            WITHOUT_FORESIGHT,
             NEVER
         }
 

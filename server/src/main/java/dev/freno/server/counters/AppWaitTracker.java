@@ -45,7 +45,7 @@ final class AppWaitTracker {
     static final class Observation {
         @Nullable CheckVerdict latestVerdict;
 
-        TurnStatus turns = new TurnStatus("", 0, 0, TurnLimit.NONE, 0);
+        TurnStatus turns = new TurnStatus("", 0, 0, TurnLimit.NONE, 0, 0, 0);
 
         /** The number of open checks that would be refused now, and the cause. */
         int heldChecks;

@@ -1,5 +1,6 @@
 package dev.freno.server.events;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.ProbeFailureKind;
@@ -300,5 +301,11 @@ public final class EventText {
             return String.format(Locale.ROOT, "%.1f s", millis / 1e3);
         }
         return time.toMinutes() < 120 ? time.toMinutes() + " min" : time.toHours() + " h";
+    }
+
+    /** Returns a text such as "db2:3306 needs 0.6 s for 1.2 MB". */
+    public static String describeBacklog(Backlog backlog) {
+        return backlog.host() + " needs " + formatNumber(backlog.seconds()) + " s for "
+                + formatWithUnit(backlog.bytes(), "B");
     }
 }

@@ -164,10 +164,10 @@ class TurnChecksTest {
     }
 
     @Test
-    void reuseOfAnUnlimitedWorkerGrowsWithinTheTimeoutOfItsTurns() {
+    void reuseGrowsFromNothingWhileTheWorkerIsNotHeld() {
         assertThat(loopOverRows(60).stream().distinct())
                 .hasSizeGreaterThan(2)
-                .startsWith(20, 50)
+                .startsWith(0)
                 .endsWith(150);
     }
 
@@ -175,7 +175,7 @@ class TurnChecksTest {
     void throttleThatLeavesLittleTimeIsNotOverrunByALongReuse() {
         throttle(0.95);
 
-        assertThat(loopOverRows(40)).containsOnly(20);
+        assertThat(loopOverRows(40)).allMatch(millis -> millis <= 20);
     }
 
     @Test

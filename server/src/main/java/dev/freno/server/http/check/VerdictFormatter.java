@@ -1,5 +1,6 @@
 package dev.freno.server.http.check;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
@@ -89,6 +90,10 @@ public final class VerdictFormatter {
         }
         if (reason != CheckReason.THRESHOLD_AHEAD) {
             return messageFor(reason);
+        }
+        Backlog backlog = finding.backlog();
+        if (backlog != null) {
+            return "Backlog: " + EventText.describeBacklog(backlog);
         }
         // If the lag grows by almost a second per second, the predicted peak is huge and meaningless.
         double predictedPeak = finding.predictedPeakLag();

@@ -16,6 +16,7 @@ import dev.freno.core.store.TurnSettings;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.Group;
+import dev.freno.server.stores.check.OnDemandProbing.WriteDemand;
 import dev.freno.server.stores.turn.ReplicaProgress;
 import java.util.HashMap;
 import java.util.List;
@@ -139,11 +140,11 @@ public final class Checker {
      * probes more frequent for a while. One call per second is enough.
      */
     public void recordClientRequestForLoad(CheckRequest request, Moment now) {
-        LiveStore store = findStore(request);
-        if (store != null) {
+        for (LiveStore store : storeAndRequiredStores(request)) {
             store.onDemandProbing().recordClientRequestForLoad(now.nanos());
-            stores.requiredStores(store)
-                    .forEach((key, other) -> other.onDemandProbing().recordClientRequestForLoad(now.nanos()));
+            if (!request.isRead()) {
+                store.onDemandProbing().recordWriteDemand(WriteDemand.CHECK);
+            }
         }
     }
 
@@ -153,6 +154,14 @@ public final class Checker {
         stores.requiredStores(store)
                 .values()
                 .forEach(other -> other.onDemandProbing().probeFrequently(now.nanos()));
+    }
+
+    /** Keeps the backlog of a store with turns in flight measured, and that of the stores that it requires. */
+    void recordTurnsInFlight(LiveStore store) {
+        store.onDemandProbing().recordWriteDemand(WriteDemand.TURN);
+        stores.requiredStores(store)
+                .values()
+                .forEach(other -> other.onDemandProbing().recordWriteDemand(WriteDemand.TURN));
     }
 
     /** Returns the lag that releases the turns of a store, which includes the lag of the stores that it requires. */
@@ -189,11 +198,22 @@ public final class Checker {
                 && needsTurn(request, store, now());
     }
 
-    /** Records a client's plain check, so that apps with turns can keep up with the clients that write without turns. */
+    /**
+     * Records a client's plain check, so that {@code Foresight} has a backlog to decide by, and so that apps with turns
+     * can keep up with the clients that write without turns.
+     */
     public void recordPlainCheck(CheckRequest request, CheckVerdict verdict) {
-        LiveStore store = verdict.reason() == CheckReason.OK && !request.isRead() ? findStore(request) : null;
-        if (store != null) {
+        LiveStore store =
+                verdict instanceof CheckVerdict.MetricsVerdict && !request.isRead() ? findStore(request) : null;
+        if (store == null) {
+            return;
+        }
+        if (verdict.isAllowed()) {
             store.turns().recordPlainWrite();
+        }
+        store.recordPlainWriteCheck();
+        if (!verdict.requiredStoreVerdicts().isEmpty()) {
+            stores.requiredStores(store).values().forEach(LiveStore::recordPlainWriteCheck);
         }
     }
 
@@ -328,7 +348,8 @@ public final class Checker {
                 new CheckInputs(true, true, store, false, !unhealthyElsewhere.contains(key), Rules.NONE, now, others);
         // Evaluate the store as if a client had sent the check. A check marked as internal would ignore the store's
         // health as reported by other freno deployments with the same ShareDomain.
-        CheckRequest check = CheckRequest.forWriteCheck(AppName.SELF_CHECK, key.type(), key.name());
+        CheckRequest check = CheckRequest.forWriteCheck(AppName.SELF_CHECK, key.type(), key.name())
+                .withOrigin(CheckRequest.CheckOrigin.STORE_HEALTH);
         CheckVerdict verdict = Decision.decide(check, evidence, NEVER_THROTTLED);
         if (verdict instanceof CheckVerdict.MetricsVerdict measured) {
             return measured;

@@ -1,5 +1,6 @@
 package dev.freno.server.stores.check;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.Decision;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.HostReading;
@@ -20,6 +21,10 @@ import dev.freno.server.stores.turn.TurnQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,6 +57,9 @@ public final class LiveStore {
     private final OnDemandProbing readings;
     private final ReplicaProgressReader replicaProgress;
     private volatile TurnQueue turns = new TurnQueue();
+    private volatile Map<String, List<Backlog>> backlogs = Map.of();
+    private volatile boolean lacksByteCounts;
+    private final boolean hasForesight;
     private final @Nullable OverloadRecovery recovery;
     /** Whether several changes to the store are being applied as a batch, which checks must see only as a whole. */
     private boolean isInBatch;
@@ -65,6 +73,7 @@ public final class LiveStore {
     public LiveStore(StoreSpec spec, OnDemandProbing readings) {
         this.spec = spec;
         this.readings = readings;
+        this.hasForesight = spec.metrics().stream().anyMatch(MetricSpec::foresight);
         this.replicaProgress = new ReplicaProgressReader(spec.metrics().size());
         StoreSpec.RecoveryPeriod settings = spec.policy().recovery();
         this.recovery = settings == null ? null : new OverloadRecovery(settings);
@@ -106,6 +115,49 @@ public final class LiveStore {
     /** Returns the store's turns. Thread-safe. */
     public TurnQueue turns() {
         return turns;
+    }
+
+    /** Returns the backlog of each replica that counts, the longest first; empty while no job asks. Thread-safe. */
+    public List<Backlog> backlogs() {
+        Set<InstanceKey> listed = new HashSet<>();
+        return backlogs.values().stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparingDouble(Backlog::seconds).reversed().thenComparing(Backlog::host))
+                .filter(backlog -> listed.add(backlog.host()))
+                .toList();
+    }
+
+    /** Publishes the backlogs of the replicas, by the name of their lag metric. */
+    public void setBacklogs(Map<String, List<Backlog>> latest) {
+        if (latest.equals(backlogs)) {
+            return;
+        }
+        backlogs = latest;
+        Comparator<Backlog> byFill = Comparator.comparingDouble(Backlog::fill).thenComparingDouble(Backlog::seconds);
+        Map<String, Backlog> fullest = new HashMap<>();
+        latest.forEach((metric, replicas) -> fullest.put(metric, Collections.max(replicas, byFill)));
+        state = state.withBacklogs(fullest);
+    }
+
+    /** Returns whether the store has replicas with an exact lag, but no count of its primary's bytes. Thread-safe. */
+    public boolean lacksByteCounts() {
+        return lacksByteCounts;
+    }
+
+    public void setLacksByteCounts(boolean latest) {
+        lacksByteCounts = latest;
+    }
+
+    /** Keeps the backlog measured if plain checks depend on it. Thread-safe. */
+    public void recordPlainWriteCheck() {
+        if (hasForesight) {
+            readings.recordWriteDemand(OnDemandProbing.WriteDemand.CHECK);
+        }
+    }
+
+    /** Returns whether a host's value is part of a metric: the host is not skipped, ignored or still joining. */
+    public boolean countsInChecks(InstanceKey host, int metric, long nowNanos) {
+        return metrics.get(metric).countsInChecks(host, nowNanos);
     }
 
     /** Returns the reader of the lag that releases turns. Thread-safe. */
@@ -386,7 +438,7 @@ public final class LiveStore {
         }
         List<MetricAggregate> aggregates = new ArrayList<>(metrics.size());
         metrics.forEach(metric -> aggregates.add(addDiscoveryFailure(metric.aggregate())));
-        StoreState latest = new StoreState(spec, aggregates, readOnlyPrimary);
+        StoreState latest = new StoreState(spec, aggregates, readOnlyPrimary, false, state.backlogs());
         state = recovery == null
                 ? latest
                 : latest.withRecoveringFromOverload(

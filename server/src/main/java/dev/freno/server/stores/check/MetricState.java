@@ -185,6 +185,17 @@ final class MetricState {
         return true;
     }
 
+    /** A value above the aggregate is one that {@code IgnoreHostsCount} has dropped. */
+    boolean countsInChecks(InstanceKey host, long nowNanos) {
+        HostReading existing = hosts.get(host);
+        return existing != null
+                && existing.status(metric.freshnessNanos(), nowNanos) == HostStatus.COUNTED
+                && existing.reading() instanceof MetricReading.Value value
+                && nowNanos <= value.atNanos() + metric.freshnessNanos()
+                && aggregate() instanceof MetricAggregate.HighestValue highest
+                && value.value() <= highest.value();
+    }
+
     boolean hasValue(InstanceKey host) {
         HostReading existing = hosts.get(host);
         return existing != null && existing.reading() instanceof MetricReading.Value;

@@ -96,6 +96,14 @@ public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests
     private volatile RequestedThreshold lowest = new RequestedThreshold(Double.POSITIVE_INFINITY, 0, 0);
     private volatile long lastLoadRequestNanos = Long.MIN_VALUE;
     private volatile Runnable probeAllCallback = () -> {};
+    private volatile WriteDemand writeDemand = WriteDemand.NONE;
+
+    /** The requests for which the backlog must be measured, from the weakest sign of a write to the strongest. */
+    public enum WriteDemand {
+        NONE,
+        CHECK,
+        TURN
+    }
 
     /**
      * The lowest custom threshold among recent checks.
@@ -345,8 +353,24 @@ public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests
         lastLoadRequestNanos = nowNanos;
     }
 
-    /** Makes probes more frequent at once, because workers wait until a probe shows their turns as applied. */
-    void probeFrequently(long nowNanos) {
+    /** Records a job's request. Writes to memory only once between two calls of {@link #takeWriteDemand}. */
+    void recordWriteDemand(WriteDemand demand) {
+        if (demand.compareTo(writeDemand) > 0) {
+            writeDemand = demand;
+        }
+    }
+
+    /** Returns the strongest request since the last call. Requires the store's lock. */
+    public WriteDemand takeWriteDemand() {
+        WriteDemand demand = writeDemand;
+        if (demand != WriteDemand.NONE) {
+            writeDemand = WriteDemand.NONE;
+        }
+        return demand;
+    }
+
+    /** Makes probes more frequent at once, because jobs wait until a probe shows their writes as applied. */
+    public void probeFrequently(long nowNanos) {
         boolean wasFrequent = hasClientRequestedLoad(nowNanos);
         recordClientRequestForLoad(nowNanos);
         if (!wasFrequent) {

@@ -1,11 +1,13 @@
 package dev.freno.server.stores.check;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.stores.turn.ReplicaProgress;
 import dev.freno.server.stores.turn.ReplicaProgress.Unmeasured;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
 
 /** Derives from a store's lag metrics up to when its replicas have applied the primary's writes. Thread-safe. */
 public final class ReplicaProgressReader {
@@ -30,15 +32,19 @@ public final class ReplicaProgressReader {
             MetricSpec metric = state.spec().metrics().get(i);
             if (metric.isTimeLagMetric() && !metric.watchOnly() && metric.threshold() > 0) {
                 boolean hasReplica = nowNanos <= hasReplicaUntilNanos.get(i);
-                progress =
-                        progress.combine(readMetric(metric, state.aggregates().get(i), hasReplica, nowNanos));
+                progress = progress.combine(readMetric(
+                        metric, state.aggregates().get(i), state.backlogs().get(metric.name()), hasReplica, nowNanos));
             }
         }
         return progress;
     }
 
     private static ReplicaProgress readMetric(
-            MetricSpec metric, MetricAggregate aggregate, boolean hasReplica, long nowNanos) {
+            MetricSpec metric,
+            MetricAggregate aggregate,
+            @Nullable Backlog backlog,
+            boolean hasReplica,
+            long nowNanos) {
         if (!(aggregate instanceof MetricAggregate.HighestValue value)) {
             return Unmeasured.PROBE_FAILED;
         }
@@ -48,6 +54,8 @@ public final class ReplicaProgressReader {
         return value.oldest() == null
                 ? Unmeasured.NO_TURNS
                 : new ReplicaProgress.Measured(
-                        Math.max(0, value.oldest().maxPossibleLag(nowNanos)), metric.threshold());
+                        Math.max(0, value.oldest().maxPossibleLag(nowNanos)),
+                        metric.threshold(),
+                        backlog == null ? 0 : backlog.fill());
     }
 }

@@ -1,6 +1,7 @@
 package dev.freno.server.stores.check;
 
 import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
@@ -69,7 +70,7 @@ public final class TurnChecks implements AutoCloseable {
         String worker = options.worker();
         LiveStore store = check.isRead() ? null : checker.findStore(check);
         if (store != null && worker != null && checker.needsTurn(check, store, checker.now())) {
-            store.turns().endTurn(worker, checker.now().nanos());
+            store.turns().endTurn(worker, options.isDone(), checker.now().nanos());
             startTimer(store);
             if (!options.isDone()) {
                 return awaitTurn(check, worker, client, untilNanos, cancelActionReceiver);
@@ -77,7 +78,7 @@ public final class TurnChecks implements AutoCloseable {
             TurnQueue.StoreView view = viewOf(store.key());
             store.turns().grantTurns(view);
             return CompletableFuture.completedStage(
-                    new TurnAnswer.Plain(view.gate().apply(check)));
+                    new TurnAnswer.Plain(view.gate().apply(check.withOrigin(CheckOrigin.WORKER))));
         }
         if (worker == null && checker.delaysPlainCheck(check)) {
             // The original's clients give up after some refusals, so a lack of turns only delays their checks.
@@ -93,11 +94,12 @@ public final class TurnChecks implements AutoCloseable {
     }
 
     private CompletionStage<TurnAnswer> awaitTurn(
-            CheckRequest request,
+            CheckRequest asked,
             String worker,
             String client,
             long untilNanos,
             Consumer<Runnable> cancelActionReceiver) {
+        CheckRequest request = asked.withOrigin(CheckOrigin.WORKER);
         return waitingChecks
                 .answerCheck(request, drawAt(checker.now()), client, untilNanos, cancelActionReceiver)
                 .thenCompose(verdict -> {
@@ -140,6 +142,9 @@ public final class TurnChecks implements AutoCloseable {
         if (isClosed) {
             // A 200 would release all waiting workers at once. This answer makes them ask another node.
             return new TurnQueue.StoreView(Unmeasured.NO_TURNS, _ -> new CheckVerdict.NoLeader(), now.nanos());
+        }
+        if (store != null) {
+            checker.recordTurnsInFlight(store);
         }
         ReplicaProgress progress = store == null ? Unmeasured.NO_TURNS : checker.replicaProgress(store, now);
         return new TurnQueue.StoreView(

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -119,6 +120,11 @@ final class MySqlSession extends SqlSession {
         return runMetricQuery(
                 () -> OptionalInt.of(SessionCounter.MYSQL.countActive(connection::queryValue)),
                 _ -> OptionalInt.empty());
+    }
+
+    @Override
+    public OptionalLong countWrittenBytes() throws ServerException {
+        return runMetricQuery(replication::countWrittenBytes, _ -> OptionalLong.empty());
     }
 
     @Override

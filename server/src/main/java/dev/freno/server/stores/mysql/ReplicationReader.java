@@ -7,6 +7,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
+import dev.freno.server.net.QueryResult;
 import dev.freno.server.stores.probe.SqlSession.Query;
 import dev.freno.server.topology.ReportedReplicas;
 import dev.freno.server.topology.ServerStatus;
@@ -14,6 +15,7 @@ import dev.freno.server.topology.WritePosition;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -308,6 +310,18 @@ final class ReplicationReader {
             }
             return null;
         }
+    }
+
+    /** MariaDB shows the end of its binary log only with {@code BINLOG MONITOR}, but its status to every account. */
+    OptionalLong countWrittenBytes() throws SQLException {
+        if (dialect.isMariaDb()) {
+            QueryResult status = connection.query("show global status like 'Binlog_bytes_written'");
+            return status.rowCount() == 0
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(Long.parseLong(status.firstRowText(1)));
+        }
+        BinlogCoordinates end = readBinlogEnd();
+        return end == null ? OptionalLong.empty() : OptionalLong.of(end.offset());
     }
 
     /** Reads a primary's write position and its {@code read_only} setting. */

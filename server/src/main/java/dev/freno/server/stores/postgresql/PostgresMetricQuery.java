@@ -66,7 +66,12 @@ sealed interface PostgresMetricQuery {
          * The estimated seconds that a standby needs to replay its backlog, which rises before the lag does under heavy
          * writes. The default threshold is half the lag threshold.
          */
-        UNREPLAYED(MetricUnitKind.SECONDS, ProbeTarget.ALL, 0.5, Duration.ofMillis(500), MetricBlockingPolicy.ALWAYS),
+        UNREPLAYED(
+                MetricUnitKind.SECONDS,
+                ProbeTarget.ALL,
+                0.5,
+                Duration.ofMillis(500),
+                MetricBlockingPolicy.WITHOUT_FORESIGHT),
         /** The WAL that each replication slot retains, as a share of the slot's limit. */
         SLOTS(MetricUnitKind.SHARE, ProbeTarget.FOLLOWERS, 0.5, Duration.ofMillis(500), MetricBlockingPolicy.ALWAYS),
         /** The bytes of WAL that are waiting to be archived. */

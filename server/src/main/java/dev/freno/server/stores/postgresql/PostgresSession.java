@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -192,6 +193,16 @@ final class PostgresSession extends SqlSession {
         return runMetricQuery(
                 () -> OptionalInt.of(SessionCounter.POSTGRESQL.countActive(connection::queryValue)),
                 _ -> OptionalInt.empty());
+    }
+
+    @Override
+    public OptionalLong countWrittenBytes() throws ServerException {
+        if (walStatus.isAurora()) {
+            return OptionalLong.empty();
+        }
+        return runMetricQuery(
+                () -> OptionalLong.of(Long.parseLong(connection.queryValue("select pg_current_wal_lsn() - '0/0'"))),
+                _ -> OptionalLong.empty());
     }
 
     @Override

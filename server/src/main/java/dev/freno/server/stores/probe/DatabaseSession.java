@@ -8,6 +8,7 @@ import dev.freno.server.topology.WritePosition;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,14 @@ public interface DatabaseSession extends AutoCloseable {
     /** Counts the other active sessions with a query that needs no privilege. Empty if the server rejects the query. */
     default OptionalInt countActiveSessions() throws ServerException {
         return OptionalInt.empty();
+    }
+
+    /**
+     * Reads a counter of the bytes in a primary's log, which may restart at any time. Empty if the server has no log, or
+     * rejects the query.
+     */
+    default OptionalLong countWrittenBytes() throws ServerException {
+        return OptionalLong.empty();
     }
 
     /** Reads how much each database account has written on a primary. */

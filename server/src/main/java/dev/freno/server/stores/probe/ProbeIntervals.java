@@ -121,7 +121,6 @@ public final class ProbeIntervals {
         }
         for (MetricSpec metric : config.databaseMetrics()) {
             lowest = Math.min(lowest, metric.isTimeLagMetric() ? metric.threshold() : Double.POSITIVE_INFINITY);
-            needsTrend |= metric.foresight();
         }
         long usual = config.probe().interval().toNanos();
         long thresholdBasedNanos =

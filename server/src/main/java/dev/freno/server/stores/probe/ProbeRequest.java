@@ -26,6 +26,8 @@ public record ProbeRequest(
         METRIC_OF_FOLLOWERS,
         /** Counts a primary's active sessions, which limit the turns that run at once. */
         ACTIVE_SESSIONS,
+        /** Counts the bytes that a primary has written to its log, from which the backlog of its replicas follows. */
+        WRITTEN_BYTES,
         /**
          * Makes the probe loop reconnect instead of running a query, because the server's address now leads to a
          * different server than the open connection does.

@@ -7,6 +7,7 @@ import dev.freno.server.topology.ServerStatus;
 import dev.freno.server.topology.WritePosition;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a {@link ProbeRequest}. */
@@ -24,6 +25,8 @@ public sealed interface ProbeResult {
 
     record StandbyOrSlotMetrics(Map<InstanceKey, StandbyOrSlotReading> followers) implements ProbeResult {}
 
+    record WrittenBytes(OptionalLong count) implements ProbeResult {}
+
     record ActiveSessions(OptionalInt count) implements ProbeResult {}
 
     /** Runs a probe on a session, and blocks until the server has answered. */
@@ -35,6 +38,7 @@ public sealed interface ProbeResult {
             case METRIC_OF_FOLLOWERS ->
                 new StandbyOrSlotMetrics(session.readStandbyOrSlotMetrics(request.metric(), askedNanos));
             case ACTIVE_SESSIONS -> new ActiveSessions(session.countActiveSessions());
+            case WRITTEN_BYTES -> new WrittenBytes(session.countWrittenBytes());
             case CONNECT_AGAIN -> throw new IllegalArgumentException("nothing to ask: " + request);
         };
     }

@@ -173,14 +173,13 @@ public final class ProbeSchedule {
 
     /**
      * Returns for how long the probes of a replica can pause because its lag is far below the threshold. Returns 0 if
-     * freno needs frequent samples to compute the lag's trend: to predict the lag, or because a client has requested
-     * the store's load.
+     * freno needs frequent samples of the lag, because jobs are writing, or a client has requested the store's load.
      */
     private long allowedProbePauseNanos(int metric, Value value, boolean hasTrend) {
         MetricSpec spec = metrics.get(metric);
         boolean isFarBelow = lagGrowsNoFasterThanClock(spec, value)
                 && value.value() <= LagTrend.HARMLESS_LAG_FRACTION * lowestThreshold(metric, value.atNanos());
-        boolean needsTrend = spec.foresight() || (hasTrend && demand.hasClientRequestedLoad(value.atNanos()));
+        boolean needsTrend = hasTrend && demand.hasClientRequestedLoad(value.atNanos());
         return isFarBelow && !needsTrend
                 ? Math.min(
                         nanosUntilThreshold(metric, value) / PAUSE_DIVISOR,

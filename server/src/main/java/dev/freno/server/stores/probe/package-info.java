@@ -8,7 +8,8 @@
  *
  * <p>The primary's position is read at intervals of a tenth of the threshold, but 2 to 100 times a second: about 5
  * times without replicas, and twice if freno logs in to none. A replica is probed at the fast rate while its lag is
- * above a fifth of the threshold, with {@code Foresight}, and for ten seconds after a check has requested the load,
+ * above a fifth of the threshold, while jobs write to a store with {@code Foresight},
+ * and for ten seconds after a check has requested the load,
  * by {@code GET} or {@code ?load}. With hundreds of hosts, the intervals are longer. A MySQL replica without GTID
  * auto-positioning, or with a permanent gap in its GTID set, needs {@code SHOW REPLICA STATUS} in every probe.
  * {@code SHOW REPLICAS} warns of unlisted replicas every 10 s.

@@ -164,7 +164,7 @@ public record StoreReport(
                             : latest);
         }
         return new StoreReport(
-                new StoreState(spec, aggregates, state.readOnlyPrimary(), state.recovering()),
+                new StoreState(spec, aggregates, state.readOnlyPrimary(), state.recovering(), state.backlogs()),
                 hosts,
                 true,
                 inventory,

@@ -2,12 +2,19 @@ package dev.freno.server.stores.turn;
 
 /** What a store's metrics show about the writes that its replicas have applied. */
 public sealed interface ReplicaProgress {
-    /** The replicas have applied everything that was written until {@code lag} seconds ago. */
-    record Measured(double lag, double threshold) implements ReplicaProgress {
+    /**
+     * The replicas have applied everything that was written until {@code lag} seconds ago.
+     *
+     * @param backlogFill the highest {@link dev.freno.core.backlog.Backlog#fill}; 0 if the backlog is not measured
+     */
+    record Measured(double lag, double threshold, double backlogFill) implements ReplicaProgress {
         /** Returns the lag that is nearer to its threshold, scaled to the lower of the two thresholds. */
         Measured worseOf(Measured other) {
             double lower = Math.min(threshold, other.threshold);
-            return new Measured(lower * Math.max(lag / threshold, other.lag / other.threshold), lower);
+            return new Measured(
+                    lower * Math.max(lag / threshold, other.lag / other.threshold),
+                    lower,
+                    Math.max(backlogFill, other.backlogFill));
         }
     }
 

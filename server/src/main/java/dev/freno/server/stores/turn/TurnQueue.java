@@ -137,8 +137,8 @@ public final class TurnQueue {
     }
 
     /** Ends a worker's turn, if the worker has one. The caller must then call {@link #claimTimer}. */
-    public synchronized void endTurn(String worker, long nowNanos) {
-        ledger.endTurn(worker, toSeconds(nowNanos));
+    public synchronized void endTurn(String worker, boolean isReported, long nowNanos) {
+        ledger.endTurn(worker, isReported, toSeconds(nowNanos));
     }
 
     /** Passes the room that a worker has left to the waiting workers. */
@@ -154,7 +154,7 @@ public final class TurnQueue {
         double now = toSeconds(store.nowNanos);
         if (hasPlainWrite) {
             hasPlainWrite = false;
-            ledger.recordPlainWrite(now);
+            ledger.recordPlainWrite();
         }
         Deque<App> candidates = new ArrayDeque<>(rotation);
         while (!candidates.isEmpty()) {
@@ -219,8 +219,8 @@ public final class TurnQueue {
 
     private void recordProgress(StoreView store) {
         progress = store.progress;
-        if (progress instanceof ReplicaProgress.Measured(double lag, double threshold)) {
-            ledger.recordLag(lag, threshold, toSeconds(store.nowNanos));
+        if (progress instanceof ReplicaProgress.Measured(double lag, double threshold, double backlogFill)) {
+            ledger.recordLag(lag, threshold, backlogFill, toSeconds(store.nowNanos));
         } else if (progress != ReplicaProgress.Unmeasured.PROBE_FAILED) {
             ledger.recordNoReplicas();
         }
@@ -287,7 +287,13 @@ public final class TurnQueue {
             if (app.isActive(nowNanos)) {
                 TurnLimit limit = nowNanos - app.limitedNanos < RECENT_NANOS ? app.limit : TurnLimit.NONE;
                 TurnStatus status = new TurnStatus(
-                        app.check.app(), app.turns.runningTurns(), app.waiters.size(), limit, app.granted);
+                        app.check.app(),
+                        app.turns.runningTurns(),
+                        app.waiters.size(),
+                        limit,
+                        app.granted,
+                        app.turns.windowSize(),
+                        app.turns.targetDelay());
                 byName.merge(app.check.foldedApp(), status, TurnStatus::plus);
             }
         }

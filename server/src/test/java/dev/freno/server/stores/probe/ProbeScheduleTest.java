@@ -85,15 +85,20 @@ class ProbeScheduleTest {
     }
 
     @Test
-    void probeIntervalIsNotExtendedIfAMetricCanRiseSuddenlyOrLagIsPredicted() {
+    void probeIntervalIsNotExtendedIfAMetricCanRiseSuddenly() {
         schedule = schedule(MetricUnitKind.NUMBER, false, Duration.ZERO);
         assertThat(settledWaits(0)).isEqualTo(INTERVAL);
-        schedule = schedule(MetricUnitKind.AGE, true, Duration.ZERO);
-        assertThat(settledWaits(0)).as("with foresight").isEqualTo(INTERVAL);
+
         schedule = schedule(MetricUnitKind.AGE, false, Duration.ZERO);
         schedule.scheduleAfterProbe(0, new Value(0, 0), 0, 0, INTERVAL, true);
         schedule.scheduleAfterProbe(0, new Value(0, LATER, true, null), LATER, LATER, INTERVAL, true);
         assertThat(schedule.nextProbeDueNanos(0) - LATER).as("what may jump").isEqualTo(INTERVAL);
+    }
+
+    @Test
+    void foresightAloneDoesNotMakeProbesMoreFrequent() {
+        schedule = schedule(MetricUnitKind.AGE, true, Duration.ZERO);
+        assertThat(settledWaits(0)).isEqualTo(500 * MILLI);
     }
 
     @Test

@@ -1,0 +1,102 @@
+package dev.freno.core.turn;
+
+import dev.freno.core.backlog.UsualDelay;
+
+/** The state of a store's slowest replica, as far as it concerns the turns of all apps. */
+final class ReplicaModel {
+    /** The longest reuse of a turn. A pause must reach each worker within a quarter of a second. */
+    private static final double MAX_REUSE = 0.15;
+
+    /** The running turns divide this share of the room below the threshold, because their next chunks may be heavy. */
+    private static final double REUSE_OF_ROOM = 0.05;
+
+    /** Each of many turns is still reused for half as long as a single turn, or loops over rows would crawl. */
+    private static final int MAX_REUSE_DIVISOR = 2;
+
+    /** The reuse time for each turn that a window has grown by, since a small window shows that turns are costly. */
+    private static final double REUSE_PER_TURN = 0.001;
+
+    private UsualDelay usualDelay = new UsualDelay();
+    private boolean isMeasured;
+    private double lag;
+    private double threshold;
+    private double backlogFill;
+    private double busyUntil = Double.NEGATIVE_INFINITY;
+    private double drainUntil = Double.NEGATIVE_INFINITY;
+
+    void recordLag(double latestLag, double lagThreshold, double fill) {
+        isMeasured = true;
+        lag = latestLag;
+        threshold = lagThreshold;
+        backlogFill = fill;
+    }
+
+    void recordNoReplicas() {
+        isMeasured = false;
+    }
+
+    /**
+     * Records the delay of a turn, and returns whether the usual delay has clearly risen.
+     *
+     * @param isSaturated whether workers wait for the replicas, which must then drain from time to time
+     */
+    boolean recordDelay(double delay, boolean isSaturated, double now) {
+        double before = usualDelay.seconds();
+        double drainTime = usualDelay.record(delay, threshold, now);
+        if (isSaturated) {
+            drainUntil = Math.max(drainUntil, now + drainTime);
+        }
+        busyUntil = target(0).extendBusyPeriod(busyUntil, isBusy(now) ? Math.max(delay, delayByBacklog()) : delay, now);
+        return usualDelay.seconds() - before > Shares.APP_HEADROOM * threshold;
+    }
+
+    void recordAllTurnsApplied(double now) {
+        drainUntil = Math.min(drainUntil, now + Pacer.MAX_IDLE_PAUSE);
+    }
+
+    /** The usual delay includes the time to apply one chunk, so it does not hold for the next job. */
+    void forgetUsualDelay() {
+        usualDelay = new UsualDelay();
+    }
+
+    boolean isMeasured() {
+        return isMeasured;
+    }
+
+    boolean hasRoom(double now) {
+        return backlogFill < 1 && now >= drainUntil;
+    }
+
+    /** Returns whether turns have recently had to queue on a replica. */
+    boolean isBusy(double now) {
+        return now < busyUntil;
+    }
+
+    /** Returns the delay that the backlog predicts for a turn that ends now, up to the threshold. */
+    double delayByBacklog() {
+        return target(Math.min(1, backlogFill / 2)).delay();
+    }
+
+    double usualDelay() {
+        return usualDelay.seconds();
+    }
+
+    Target target(double headroom) {
+        return new Target(usualDelay.seconds(), threshold, headroom);
+    }
+
+    /**
+     * Returns for how long a worker may start further chunks without asking again. The lag is certain to stay within
+     * the threshold for that long.
+     *
+     * @param isUnlimited whether nothing has recently held the app back
+     */
+    double reuseTime(boolean isUnlimited, Window window, int running) {
+        if (!isMeasured) {
+            return isUnlimited ? MAX_REUSE : REUSE_OF_ROOM / MAX_REUSE_DIVISOR;
+        }
+        double byBacklog = REUSE_OF_ROOM * threshold * (1 - backlogFill) / Math.min(running, MAX_REUSE_DIVISOR);
+        double byWindow = isUnlimited ? MAX_REUSE : REUSE_PER_TURN * (window.size() - Window.INITIAL_SIZE);
+        return Math.clamp(Math.min(Math.min(byBacklog, byWindow), threshold - lag), 0, MAX_REUSE);
+    }
+}

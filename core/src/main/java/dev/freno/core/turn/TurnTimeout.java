@@ -1,0 +1,101 @@
+package dev.freno.core.turn;
+
+/**
+ * Guesses when the turn of a silent worker is over. The worker may still run its chunk, or be an idle thread of a pool.
+ *
+ * <p>A guess must not stop a job. If an app has stood still for silent workers, the guess becomes <em>lenient</em> for
+ * ten times as long: silent turns end soon, and the primary does not limit them. So wrong guesses cost a job about a
+ * tenth of its time at most, whatever its habits are.
+ */
+final class TurnTimeout {
+    /** A turn times out after this multiple of the mean run time. */
+    private static final double MARGIN = 4;
+
+    private static final double MIN_TIMEOUT = 0.2;
+    private static final double MAX_TIMEOUT = 10;
+
+    /** The longest standstill for workers that do not report the ends of their turns, and the shortest for the others. */
+    private static final double PATIENCE = 1.25;
+
+    private static final double LENIENCE_PER_STANDSTILL = 10;
+
+    /** The weight of the latest turn in the mean run time. */
+    private static final double GAIN = 0.1;
+
+    private double meanRunTime;
+    private boolean reportsEnds;
+    private boolean hasOvershot;
+    private double lenientUntil = Double.NEGATIVE_INFINITY;
+
+    /** Returns 0 while no worker has ended a turn. */
+    double meanRunTime() {
+        return meanRunTime;
+    }
+
+    /** @param isReported whether the worker has reported the end, and has not merely asked again */
+    void recordEnd(double runTime, boolean isReported) {
+        if (meanRunTime == 0) {
+            lenientUntil = Double.NEGATIVE_INFINITY; // the workers were slow, and not gone
+        }
+        // A thread that asks again after a long time has probably been idle.
+        double plausible = Math.min(runTime, isReported ? MAX_TIMEOUT : strictTimeout());
+        meanRunTime += (meanRunTime == 0 ? 1 : GAIN) * (plausible - meanRunTime);
+        reportsEnds = isReported;
+    }
+
+    /**
+     * Records that workers wait while the app's running turns are silent. The wait was in vain if a turn now times out.
+     *
+     * @param seconds the time since a turn of the app began or ended
+     * @param oldestRunTime for how long the app's oldest turn has run
+     */
+    void recordStandstill(double seconds, double oldestRunTime, double now) {
+        boolean isInVain = oldestRunTime > strictTimeout() || (seconds > PATIENCE && !reportsEnds && !hasOvershot);
+        if (isInVain && !isLenient(now)) {
+            // Short standstills must first add up to a second, so that a slow chunk does not lift the primary's limit.
+            double from = seconds > PATIENCE ? now : Math.max(lenientUntil, now - LENIENCE_PER_STANDSTILL);
+            lenientUntil = from + LENIENCE_PER_STANDSTILL * seconds;
+            hasOvershot = false;
+        }
+    }
+
+    /** Ends the lenience, because the replicas have not kept up. The silent workers were probably at work. */
+    void recordOvershoot() {
+        if (meanRunTime > 0) {
+            lenientUntil = Double.NEGATIVE_INFINITY;
+            hasOvershot = true;
+        }
+    }
+
+    /** Forgets short turns, whose timeout would end the longer turns of the app's next job too early. */
+    void prepareForNextJob() {
+        if (meanRunTime > 0) {
+            meanRunTime = meanRunTime < PATIENCE ? 0 : meanRunTime;
+            reportsEnds &= meanRunTime > 0;
+            hasOvershot = false;
+            lenientUntil = Double.NEGATIVE_INFINITY;
+        }
+    }
+
+    /** The lenience does not end for workers that never end a turn, as with a new process for each chunk. */
+    boolean isLenient(double now) {
+        return now < lenientUntil || (meanRunTime == 0 && Double.isFinite(lenientUntil));
+    }
+
+    /** @param areReplicasBusy whether the replicas have a queue, so that a wait for a silent worker costs no speed */
+    double seconds(boolean areReplicasBusy, double now) {
+        return !isLenient(now) || (areReplicasBusy && meanRunTime > 0) ? strictTimeout() : MIN_TIMEOUT;
+    }
+
+    /** Returns for how long a turn usually runs before it ends or times out. */
+    double expectedRunTime(boolean areReplicasBusy, double now) {
+        double timeout = seconds(areReplicasBusy, now);
+        return meanRunTime == 0 ? timeout : Math.min(meanRunTime, timeout);
+    }
+
+    private double strictTimeout() {
+        return meanRunTime == 0
+                ? MAX_TIMEOUT
+                : Math.clamp(MARGIN * meanRunTime, reportsEnds ? PATIENCE : MIN_TIMEOUT, MAX_TIMEOUT);
+    }
+}

@@ -1,0 +1,122 @@
+package dev.freno.server.stores;
+
+import dev.freno.core.position.ReplicationPosition;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.stores.probe.ProbeRequest;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Schedules the counts of the bytes that a primary has written. It counts only while jobs ask and the primary writes,
+ * so an idle store gets no further queries. Guarded by the store's lock.
+ */
+final class WrittenBytesSampler {
+    /** Jobs that write twenty times as fast as a replica applies then add a fifth of the threshold between two counts. */
+    private static final int COUNTS_PER_THRESHOLD = 100;
+
+    private static final int MAX_COUNTS_PER_PROBE_INTERVAL = 5;
+    private static final long SHORTEST_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long LONGEST_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** MariaDB adds up the counters of all its sessions, so with thousands of sessions, the counts are further apart. */
+    private static final int PAUSE_PER_QUERY_TIME = 4;
+
+    /** For how long after the last request of a job the backlog is measured. */
+    private static final long DEMAND_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** For how long counts go on after the last write, or after the first request of a job. */
+    private static final long QUIET_NANOS = Duration.ofMillis(200).toNanos();
+
+    private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long LONG_AGO = Long.MIN_VALUE / 2;
+
+    private final long intervalNanos;
+    private long askedNanos = LONG_AGO;
+    private long writtenNanos = LONG_AGO;
+    private long countedNanos = LONG_AGO;
+    private long pauseNanos;
+    private long lastQueryNanos;
+    private boolean isRejected;
+    private @Nullable ReplicationPosition position;
+    private @Nullable Count previous;
+
+    private record Count(InstanceKey primary, long bytes) {}
+
+    WrittenBytesSampler(StoreConfig config) {
+        double threshold = config.spec().metrics().stream()
+                .filter(MetricSpec::isTimeLagMetric)
+                .mapToDouble(MetricSpec::threshold)
+                .min()
+                .orElse(0);
+        intervalNanos = Math.max(
+                Math.clamp((long) (threshold * 1e9 / COUNTS_PER_THRESHOLD), SHORTEST_NANOS, LONGEST_NANOS),
+                config.probe().interval().toNanos() / MAX_COUNTS_PER_PROBE_INTERVAL);
+    }
+
+    /** @param isWriteCertain true for a turn, and false for a plain check, which gh-ost also sends while idle */
+    void recordDemand(boolean isWriteCertain, long nowNanos) {
+        if (!hasDemand(nowNanos)) {
+            previous = null;
+        }
+        if (isWriteCertain || !hasDemand(nowNanos)) {
+            writtenNanos = nowNanos;
+        }
+        askedNanos = nowNanos;
+    }
+
+    boolean hasDemand(long nowNanos) {
+        return nowNanos - askedNanos < DEMAND_NANOS;
+    }
+
+    /** Returns whether the primary has answered the last count with an error, or has no log. */
+    boolean isRejected() {
+        return isRejected;
+    }
+
+    /** Resumes the counts if the primary's position has advanced. */
+    void recordPosition(@Nullable ReplicationPosition latest, long nowNanos) {
+        if (!Objects.equals(latest, position)) {
+            writtenNanos = nowNanos;
+        }
+        position = latest;
+    }
+
+    /** After a new connection, another server may answer at the primary's address. */
+    void forgetCountOf(InstanceKey server) {
+        if (previous != null && previous.primary.equals(server)) {
+            previous = null;
+        }
+    }
+
+    ProbeRequest nextProbe(long nowNanos) {
+        boolean isQuiet = countedNanos - writtenNanos > QUIET_NANOS;
+        if (!hasDemand(nowNanos) || (isQuiet && position != null)) {
+            return ProbeRequest.NONE;
+        }
+        // The counts slow down while no job asks, so a monitor that checks now and then causes few of them.
+        long restNanos = isQuiet ? LONGEST_NANOS : Math.min((countedNanos - askedNanos) / 4, LONGEST_NANOS);
+        return new ProbeRequest(ProbeRequest.ProbeType.WRITTEN_BYTES, countedNanos + Math.max(pauseNanos, restNanos));
+    }
+
+    /** Records a count, and returns the bytes since the previous one; 0 after a rotation of the log or a reset. */
+    long recordCount(InstanceKey primary, OptionalLong bytes, long sentNanos, long nowNanos) {
+        // A single slow answer is no reason to look away from a burst.
+        long queryNanos = Math.min(lastQueryNanos, nowNanos - sentNanos);
+        lastQueryNanos = nowNanos - sentNanos;
+        countedNanos = sentNanos;
+        isRejected = bytes.isEmpty();
+        pauseNanos = isRejected ? RETRY_NANOS : Math.max(intervalNanos, PAUSE_PER_QUERY_TIME * queryNanos);
+
+        Count before = previous;
+        previous = isRejected ? null : new Count(primary, bytes.getAsLong());
+        if (before == null || previous == null || !before.primary.equals(primary) || previous.bytes <= before.bytes) {
+            return 0;
+        }
+        writtenNanos = nowNanos;
+        return previous.bytes - before.bytes;
+    }
+}

@@ -223,7 +223,7 @@ class DecisionPropertyTest {
                 return false;
             }
         }
-        return store.readOnlyPrimary() == null;
+        return store.readOnlyPrimary() == null || isOnlyWatched(store);
     }
 
     @Test

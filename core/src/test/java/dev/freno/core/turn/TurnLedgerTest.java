@@ -81,6 +81,7 @@ class TurnLedgerTest {
     @Test
     void turnThatEndedBeforeTheFirstLagDoesNotMakeLaterTurnsInfinitelyHeavy() {
         // Without a threshold, the chunk time of that turn was 0.
+        ledger.requestRoom(app, 0);
         ledger.grantTurn(app, "w1", false, 0);
         ledger.endTurn("w1", false, 0.002);
         ledger.recordLag(0, 1, 0, 0.05);

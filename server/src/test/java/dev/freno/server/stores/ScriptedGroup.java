@@ -14,9 +14,12 @@ import java.util.concurrent.CompletionStage;
 final class ScriptedGroup implements Group {
     Rules rules = Rules.NONE;
     boolean leading = true;
+    /** Runs whenever a check is decided, so that a test can count checks or make them fail. */
+    Runnable onLeaderQuery = () -> {};
 
     @Override
     public boolean isLeader() {
+        onLeaderQuery.run();
         return leading;
     }
 

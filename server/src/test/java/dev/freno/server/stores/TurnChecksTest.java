@@ -21,6 +21,7 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.core.store.TurnSettings;
 import dev.freno.core.time.Moment;
 import dev.freno.core.turn.TurnLimit;
+import dev.freno.server.CapturedLog;
 import dev.freno.server.stores.check.CheckOptions;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
@@ -306,6 +307,27 @@ class TurnChecksTest {
         checks.close();
         advance(10);
         assertPlain(waiting, CheckReason.NO_LEADER);
+    }
+
+    @Test
+    void failingTimerIsLoggedOnceAndGoesOn() {
+        var early = fillWindow(ARCHIVER);
+        advance(2_000);
+        var late = askForTurn(ARCHIVER, "w2");
+        try (CapturedLog log = new CapturedLog(TurnChecks.class)) {
+            group.onLeaderQuery = () -> {
+                throw new IllegalStateException("a bug");
+            };
+            advance(1_000);
+
+            assertThat(log.lines()).singleElement().asString().startsWith("ERROR mysql/main1: cannot grant turns");
+        }
+        assertPlain(early, CheckReason.NO_LEADER);
+        assertThat(late).isNotDone();
+
+        group.onLeaderQuery = () -> {};
+        recordLag(store, 0);
+        assertGranted(late);
     }
 
     @Test

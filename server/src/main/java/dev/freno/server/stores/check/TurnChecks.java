@@ -5,6 +5,7 @@ import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
+import dev.freno.server.net.LogRateLimiter;
 import dev.freno.server.stores.turn.ReplicaProgress;
 import dev.freno.server.stores.turn.ReplicaProgress.Unmeasured;
 import dev.freno.server.stores.turn.TurnAnswer;
@@ -17,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers the checks that may wait. A check first waits in {@link WaitingChecks} until the store allows writes. If the
@@ -28,6 +31,7 @@ public final class TurnChecks implements AutoCloseable {
     /** The longest delay of a plain check from one of the {@code TurnApps}. */
     public static final Duration MAX_PLAIN_DELAY = Duration.ofSeconds(10);
 
+    private static final Logger LOG = LoggerFactory.getLogger(TurnChecks.class);
     private static final Duration TIMER_INTERVAL = Duration.ofMillis(10);
 
     /**
@@ -40,6 +44,7 @@ public final class TurnChecks implements AutoCloseable {
     private final WaitingChecks waitingChecks;
     private final ScheduledExecutorService thread;
     private final AtomicLong unnamedWorkers = new AtomicLong();
+    private final LogRateLimiter failureLog = new LogRateLimiter(1, Duration.ofMinutes(1));
     private volatile boolean isClosed;
 
     public TurnChecks(Checker checker) {
@@ -127,12 +132,28 @@ public final class TurnChecks implements AutoCloseable {
     }
 
     private void scheduleTimer(StoreKey key, TurnQueue turns) {
-        Runnable step = () -> {
-            if (turns.runTimer(viewOf(key))) {
+        var _ = thread.schedule(() -> runTimer(key, turns), TIMER_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** The executor would swallow an exception, and the store's workers would then never be answered. */
+    private void runTimer(StoreKey key, TurnQueue turns) {
+        try {
+            turns.runTimer(viewOf(key));
+        } catch (RuntimeException | Error e) {
+            long nowNanos = checker.now().nanos();
+            var _ = failureLog.advanceWindow(nowNanos);
+            if (failureLog.tryAcquire()) {
+                LOG.error(
+                        "{}: cannot grant turns because of an internal error; freno keeps trying, and logs this once a minute",
+                        key,
+                        e);
+            }
+            turns.refuseEndedWaits(nowNanos);
+        } finally {
+            if (turns.renewTimer()) {
                 scheduleTimer(key, turns);
             }
-        };
-        var _ = thread.schedule(step, TIMER_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        }
     }
 
     /** Looks the store up anew, because a reload may have replaced or removed the store. */

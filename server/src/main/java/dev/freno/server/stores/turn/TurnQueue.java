@@ -8,22 +8,20 @@ import dev.freno.core.turn.AppTurns;
 import dev.freno.core.turn.TurnLedger;
 import dev.freno.core.turn.TurnLimit;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SequencedMap;
-import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Owns the turns of one store, and the workers that wait for them. Apps are served in rotation, and the workers of an
@@ -41,6 +39,15 @@ public final class TurnQueue {
     /** For how long after its last check an app is reported, and keeps its entry when the apps are at their limit. */
     private static final long ACTIVE_NANOS = Duration.ofSeconds(5).toNanos();
 
+    /**
+     * A request runs on an event loop, so it offers turns only to this many apps at the front of the rotation. The timer
+     * serves the other apps.
+     */
+    private static final int APPS_PER_REQUEST = 16;
+
+    /** The least time between two searches of many apps for those that are inactive, or that can no longer get a turn. */
+    private static final long SWEEP_NANOS = Duration.ofMillis(100).toNanos();
+
     private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
@@ -48,13 +55,17 @@ public final class TurnQueue {
     /** One entry for each distinct check, because priorities and the names of a fallback store have their own rules. */
     private final Map<CheckRequest, App> apps = new HashMap<>();
 
-    private final SequencedSet<App> rotation = new LinkedHashSet<>();
+    /** The apps that have waiting workers. */
+    private final NavigableSet<App> rotation = new TreeSet<>(Comparator.comparingLong(app -> app.place));
+
     /** The places of workers whose wait has ended without a turn, and who will ask again. */
     private final SequencedMap<String, Long> keptPlaces = new LinkedHashMap<>();
 
     private ReplicaProgress progress = ReplicaProgress.Unmeasured.NO_REPLICAS;
     private long nextPlace;
     private int waiting;
+    private long appsSweptNanos = LONG_AGO;
+    private long waitsSweptNanos = LONG_AGO;
     private boolean hasTimer;
     private volatile boolean hasPlainWrite;
     private volatile long severalWorkersAtNanos = LONG_AGO;
@@ -66,7 +77,11 @@ public final class TurnQueue {
      */
     public record StoreView(ReplicaProgress progress, Function<CheckRequest, CheckVerdict> gate, long nowNanos) {}
 
-    private record Waiter(long place, String worker, long untilNanos, CompletableFuture<TurnAnswer> answer) {}
+    private record Waiter(long place, String worker, long untilNanos, CompletableFuture<TurnAnswer> answer) {
+        boolean hasEnded(long nowNanos) {
+            return nowNanos >= untilNanos || answer.isDone();
+        }
+    }
 
     private record Reply(Waiter waiter, TurnAnswer answer) {
         void send() {
@@ -83,17 +98,25 @@ public final class TurnQueue {
         /** When the app's requests began, or resumed after a gap. A throttle causes such gaps. */
         long askingSinceNanos;
 
+        /** Changes only while the app is outside of the rotation. */
+        long place;
+
         long granted;
         TurnLimit limit = TurnLimit.NONE;
         long limitedNanos = LONG_AGO;
 
-        App(CheckRequest check) {
+        App(CheckRequest check, long place) {
+            this.place = place;
             this.check = check;
             this.turns = new AppTurns(check.lowPriority());
         }
 
         boolean isActive(long nowNanos) {
             return !waiters.isEmpty() || turns.runningTurns() > 0 || nowNanos - askedNanos < ACTIVE_NANOS;
+        }
+
+        boolean hasEndedWait(long nowNanos) {
+            return waiters.stream().anyMatch(waiter -> waiter.hasEnded(nowNanos));
         }
 
         boolean isUnlimited(long nowNanos) {
@@ -108,12 +131,15 @@ public final class TurnQueue {
      */
     public void requestTurn(
             CheckRequest check, String worker, long untilNanos, StoreView store, CompletableFuture<TurnAnswer> answer) {
-        List<Reply> replies = new ArrayList<>();
-        synchronized (this) {
+        updateAndReply(replies -> {
             Long keptPlace = keptPlaces.remove(worker);
             Waiter waiter = new Waiter(keptPlace == null ? nextPlace++ : keptPlace, worker, untilNanos, answer);
             if (waiting < MAX_WAITING && makeRoomForApp(check, store.nowNanos)) {
-                App app = apps.computeIfAbsent(check, App::new);
+                App app = apps.computeIfAbsent(check, _ -> new App(check, nextPlace++));
+                // An app keeps its place, too, or it could starve when one rotation takes longer than a wait.
+                if (app.waiters.isEmpty() && keptPlace == null) {
+                    app.place = nextPlace++;
+                }
                 if (store.nowNanos - app.askedNanos > RECENT_NANOS) {
                     app.askingSinceNanos = store.nowNanos;
                 }
@@ -122,18 +148,34 @@ public final class TurnQueue {
                 waiting++;
                 rotation.add(app);
                 recordProgress(store);
-                grantTurns(store, replies);
+                grantTurns(store, APPS_PER_REQUEST, replies);
             } else {
                 replies.add(new Reply(waiter, new TurnAnswer.Plain(store.gate.apply(check))));
             }
+        });
+    }
+
+    /** Runs an update under the lock, and then sends its replies, even if the update has failed halfway. */
+    private void updateAndReply(Consumer<List<Reply>> update) {
+        List<Reply> replies = new ArrayList<>();
+        try {
+            synchronized (this) {
+                update.accept(replies);
+            }
+        } finally {
+            replies.forEach(Reply::send);
         }
-        replies.forEach(Reply::send);
     }
 
     private boolean makeRoomForApp(CheckRequest check, long nowNanos) {
-        return apps.size() < MAX_APPS
-                || apps.containsKey(check)
-                || apps.values().removeIf(app -> !app.isActive(nowNanos));
+        if (apps.size() < MAX_APPS || apps.containsKey(check)) {
+            return true;
+        }
+        if (nowNanos - appsSweptNanos < SWEEP_NANOS) {
+            return false;
+        }
+        appsSweptNanos = nowNanos;
+        return apps.values().removeIf(app -> !app.isActive(nowNanos));
     }
 
     /** Ends a worker's turn, if the worker has one. The caller must then call {@link #claimTimer}. */
@@ -143,48 +185,55 @@ public final class TurnQueue {
 
     /** Passes the room that a worker has left to the waiting workers. */
     public void grantTurns(StoreView store) {
-        List<Reply> replies = new ArrayList<>();
-        synchronized (this) {
-            grantTurns(store, replies);
-        }
-        replies.forEach(Reply::send);
+        updateAndReply(replies -> grantTurns(store, APPS_PER_REQUEST, replies));
     }
 
-    private void grantTurns(StoreView store, List<Reply> replies) {
-        double now = toSeconds(store.nowNanos);
+    /** Offers turns in the order of the rotation, until {@code maxApps} apps have been unable to take another one. */
+    private void grantTurns(StoreView store, int maxApps, List<Reply> replies) {
         if (hasPlainWrite) {
             hasPlainWrite = false;
             ledger.recordPlainWrite();
         }
-        Deque<App> candidates = new ArrayDeque<>(rotation);
-        while (!candidates.isEmpty()) {
-            App app = candidates.remove();
-            if (app.waiters.size() + app.turns.runningTurns() > 1) {
-                severalWorkersAtNanos = store.nowNanos;
-            }
-            TurnLimit limit = ledger.requestRoom(app.turns, now);
-            if (limit != TurnLimit.NONE) {
-                app.limit = limit;
-                app.limitedNanos = store.nowNanos;
-                continue;
-            }
-            CheckVerdict verdict = store.gate.apply(app.check);
-            if (verdict.reason() != CheckReason.OK) {
-                continue;
-            }
-            Waiter waiter = app.waiters.removeFirst();
-            waiting--;
-            if (!waiter.answer.isDone()) {
-                double reuseTime = ledger.grantTurn(app.turns, waiter.worker, app.isUnlimited(store.nowNanos), now);
-                app.granted++;
-                replies.add(new Reply(waiter, new TurnAnswer.Granted(verdict, (int) (1000 * reuseTime))));
-            }
-            rotation.remove(app);
-            if (!app.waiters.isEmpty()) {
-                rotation.add(app);
-                candidates.add(app);
-            }
+        App app = rotation.isEmpty() ? null : rotation.first();
+        int finishedApps = 0;
+        while (app != null && finishedApps < maxApps) {
+            App next = rotation.higher(app);
+            boolean waitsAgain = serveFirstWaiter(app, store, replies) && !app.waiters.isEmpty();
+            finishedApps += waitsAgain ? 0 : 1;
+            app = next == null && waitsAgain ? app : next;
         }
+    }
+
+    /** Grants one turn, and moves the app to the end of the rotation. Returns false if the app must wait. */
+    private boolean serveFirstWaiter(App app, StoreView store, List<Reply> replies) {
+        double now = toSeconds(store.nowNanos);
+        if (app.waiters.size() + app.turns.runningTurns() > 1) {
+            severalWorkersAtNanos = store.nowNanos;
+        }
+        TurnLimit limit = ledger.requestRoom(app.turns, now);
+        if (limit != TurnLimit.NONE) {
+            app.limit = limit;
+            app.limitedNanos = store.nowNanos;
+            return false;
+        }
+        CheckVerdict verdict = store.gate.apply(app.check);
+        if (verdict.reason() != CheckReason.OK) {
+            return false;
+        }
+        Waiter waiter = app.waiters.first();
+        if (!waiter.answer.isDone()) {
+            double reuseTime = ledger.grantTurn(app.turns, waiter.worker, app.isUnlimited(store.nowNanos), now);
+            app.granted++;
+            replies.add(new Reply(waiter, new TurnAnswer.Granted(verdict, (int) (1000 * reuseTime))));
+        }
+        app.waiters.remove(waiter);
+        waiting--;
+        rotation.remove(app);
+        app.place = nextPlace++;
+        if (!app.waiters.isEmpty()) {
+            rotation.add(app);
+        }
+        return true;
     }
 
     /** Returns true if the caller must start calling {@link #runTimer}, because no other caller does. */
@@ -194,23 +243,40 @@ public final class TurnQueue {
         return isClaimed;
     }
 
-    /** Releases applied turns, grants new turns, and ends waits. Returns whether the timer must run again. */
-    public boolean runTimer(StoreView store) {
-        List<Reply> replies = new ArrayList<>();
-        boolean runsAgain;
-        synchronized (this) {
+    /** Returns whether the timer must run again. If not, the next {@link #claimTimer} succeeds. */
+    public synchronized boolean renewTimer() {
+        hasTimer = waiting > 0 || ledger.inFlight() > 0;
+        return hasTimer;
+    }
+
+    /** Releases applied turns, grants new turns, and ends waits. The caller must then call {@link #renewTimer}. */
+    public void runTimer(StoreView store) {
+        updateAndReply(replies -> {
             ledger.expireTurns(toSeconds(store.nowNanos));
             recordProgress(store);
             if (givesTurns()) {
-                grantTurns(store, replies);
+                grantTurns(store, MAX_APPS, replies);
             }
-            rotation.forEach(app -> endWaits(app, store, replies));
-            rotation.removeIf(app -> app.waiters.isEmpty());
-            hasTimer = waiting > 0 || ledger.inFlight() > 0;
-            runsAgain = hasTimer;
-        }
-        replies.forEach(Reply::send);
-        return runsAgain;
+            boolean sweepsAll = rotation.size() <= APPS_PER_REQUEST || store.nowNanos - waitsSweptNanos >= SWEEP_NANOS;
+            if (sweepsAll) {
+                waitsSweptNanos = store.nowNanos;
+            }
+            for (App app : List.copyOf(rotation)) {
+                if (sweepsAll || app.hasEndedWait(store.nowNanos)) {
+                    endWaits(app, store, replies);
+                }
+            }
+        });
+    }
+
+    /** Refuses the workers whose time is up. Uses neither the store nor the ledger, so it works if {@link #runTimer} fails. */
+    public void refuseEndedWaits(long nowNanos) {
+        TurnAnswer refusal = new TurnAnswer.Plain(new CheckVerdict.NoLeader());
+        updateAndReply(replies -> {
+            for (App app : List.copyOf(rotation)) {
+                answerWaiters(app, waiter -> waiter.hasEnded(nowNanos), refusal, replies);
+            }
+        });
     }
 
     private boolean givesTurns() {
@@ -232,14 +298,21 @@ public final class TurnQueue {
         boolean mayWait = givesTurns() && mayLeadToTurn(verdict);
         TurnAnswer answer =
                 mayWait && verdict.isAllowed() ? new TurnAnswer.NoTurn(verdict) : new TurnAnswer.Plain(verdict);
+        answerWaiters(app, waiter -> !mayWait || waiter.hasEnded(store.nowNanos), answer, replies);
+    }
+
+    private void answerWaiters(App app, Predicate<Waiter> isAnswered, TurnAnswer answer, List<Reply> replies) {
         for (var waiters = app.waiters.iterator(); waiters.hasNext(); ) {
             Waiter waiter = waiters.next();
-            if (!mayWait || store.nowNanos >= waiter.untilNanos || waiter.answer.isDone()) {
+            if (isAnswered.test(waiter)) {
                 waiters.remove();
                 waiting--;
                 keptPlaces.put(waiter.worker, waiter.place);
                 replies.add(new Reply(waiter, answer));
             }
+        }
+        if (app.waiters.isEmpty()) {
+            rotation.remove(app);
         }
         while (keptPlaces.size() > MAX_WAITING) {
             keptPlaces.pollFirstEntry();

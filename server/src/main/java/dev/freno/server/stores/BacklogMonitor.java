@@ -92,7 +92,7 @@ final class BacklogMonitor {
         WriteDemand demand = live.onDemandProbing().takeWriteDemand();
         if (demand != WriteDemand.NONE) {
             sampler.recordDemand(demand == WriteDemand.TURN, nowNanos);
-            if (lacksBytes) {
+            if (lacksBytes && !estimators.isEmpty() && (!hasOnePrimary || sampler.takeSignOfWrites())) {
                 live.onDemandProbing().probeFrequently(nowNanos); // Foresight then needs the trend of the lag
             }
         }

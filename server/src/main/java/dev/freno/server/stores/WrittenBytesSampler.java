@@ -41,6 +41,7 @@ final class WrittenBytesSampler {
     private long pauseNanos;
     private long lastQueryNanos;
     private boolean isRejected;
+    private boolean hasAdvanced;
     private @Nullable ReplicationPosition position;
     private @Nullable Count previous;
 
@@ -80,9 +81,17 @@ final class WrittenBytesSampler {
     /** Resumes the counts if the primary's position has advanced. */
     void recordPosition(@Nullable ReplicationPosition latest, long nowNanos) {
         if (!Objects.equals(latest, position)) {
+            hasAdvanced = true;
             writtenNanos = nowNanos;
         }
         position = latest;
+    }
+
+    /** Returns false if the primary's position shows that it has written nothing since the last call. */
+    boolean takeSignOfWrites() {
+        boolean mayHaveWritten = hasAdvanced || position == null;
+        hasAdvanced = false;
+        return mayHaveWritten;
     }
 
     /** After a new connection, another server may answer at the primary's address. */
@@ -93,7 +102,9 @@ final class WrittenBytesSampler {
     }
 
     ProbeRequest nextProbe(long nowNanos) {
-        boolean isQuiet = countedNanos - writtenNanos > QUIET_NANOS;
+        // Even an idle primary is counted once, or its next burst would have no count to be compared with.
+        boolean needsFirstCount = previous == null && !isRejected;
+        boolean isQuiet = !needsFirstCount && countedNanos - writtenNanos > QUIET_NANOS;
         if (!hasDemand(nowNanos) || (isQuiet && position != null)) {
             return ProbeRequest.NONE;
         }

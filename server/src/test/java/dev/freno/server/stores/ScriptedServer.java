@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A fake database server whose responses the test sets. */
@@ -77,6 +78,9 @@ class ScriptedServer {
     final List<String> requests = new ArrayList<>();
 
     int open;
+
+    /** The counter of the bytes in its log; empty if the server rejects the query. */
+    OptionalLong writtenBytes = OptionalLong.empty();
 
     ScriptedServer(int port) {
         this.address = new InstanceKey("db", port);
@@ -175,6 +179,12 @@ class ScriptedServer {
                         : new WritePosition(logged == null ? position : logged, isReadOnly);
                 afterAnswer();
                 return answer;
+            }
+
+            @Override
+            public OptionalLong countWrittenBytes() throws ServerException {
+                recordRequestOrFail("bytes");
+                return writtenBytes;
             }
 
             @Override

@@ -135,6 +135,7 @@ final class SteppedStore implements AutoCloseable {
     /** How a store is set up. */
     static final class Setup {
         double threshold = 1;
+        boolean foresight;
         ProbeSettings probe = new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, DEADLINE);
         ServerSettings.LagMethod lag = ServerSettings.LagMethod.BY_POSITION;
         /** The hosts whose lag is measured. On PostgreSQL, these are all hosts. */
@@ -173,7 +174,7 @@ final class SteppedStore implements AutoCloseable {
                 setup.threshold,
                 setup.probe.defaultMaxReadingAge(true).toNanos(),
                 MetricUnitKind.AGE,
-                false,
+                setup.foresight,
                 byPosition ? setup.ask : ProbeTarget.ALL));
         metrics.addAll(setup.others);
         StoreSpec spec = new StoreSpec(

@@ -312,6 +312,9 @@ public final class WaitingChecks implements AutoCloseable {
                 // store, end the wait and return the answer of the requested store.
                 if (latest.equals(request) && (needsNewReadings || checker.mayPassAfterWaiting(request, verdict))) {
                     refused.add(request);
+                    if (verdict.reason() == CheckReason.THRESHOLD_AHEAD) {
+                        checker.recordPlainCheck(request, verdict); // or the backlog would no longer be measured
+                    }
                     highestThreshold = Math.max(highestThreshold, thresholdThatUnblocksCheck(verdict));
                 } else {
                     turns.addLast(request);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.CommandNode;
 import dev.freno.cli.watch.SeededStore;
+import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.TurnSettings;
 import dev.freno.lab.FreePorts;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** Tests the flag {@code --turns}. The service defines its store even while the server is down, so none is started. */
+/** Tests the flags that set keys. The service defines its store even while the server is down, so none is started. */
 class ReplicaDiscoveryFlagsTest {
     @ParameterizedTest
     @CsvSource({
@@ -25,16 +26,48 @@ class ReplicaDiscoveryFlagsTest {
         "postgresql, --ignore load, REPLICAS"
     })
     void flagsSetTheKeyTurns(String scheme, String arguments, TurnSettings.Mode mode) throws IOException {
+        SeededStore store = defineStore(scheme, arguments);
+
+        assertThat(store.storeConfig().spec().policy().turns().mode()).isEqualTo(mode);
+        assertThat(store.toJson(Map.of(), "").contains("Turns")).isEqualTo(mode != TurnSettings.Mode.ON);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "mysql, '', true",
+        "mysql, --no-foresight, false",
+        "postgresql, '', true",
+        "postgresql, --no-foresight, false"
+    })
+    void foresightIsOnUnlessTheFlagSwitchesItOff(String scheme, String arguments, boolean isOn) throws IOException {
+        SeededStore store = defineStore(scheme, arguments);
+
+        assertThat(store.storeConfig().spec().metrics().getFirst().foresight()).isEqualTo(isOn);
+        assertThat(store.toJson(Map.of(), "")).contains("\"Foresight\": " + isOn);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', true", "--no-foresight, false"})
+    void unreplayedIsOnlyWatchedWithForesight(String arguments, boolean isWatched) throws IOException {
+        assertThat(defineStore("postgresql", arguments).storeConfig().spec().metrics())
+                .filteredOn(metric -> metric.name().equals("unreplayed"))
+                .extracting(MetricSpec::watchOnly)
+                .containsExactly(isWatched);
+    }
+
+    private static SeededStore defineStore(String scheme, String arguments) throws IOException {
         ReplicaDiscoveryFlags flags = new ReplicaDiscoveryFlags();
         CommandLine line = new CommandLine(flags).setCaseInsensitiveEnumValuesAllowed(true);
         line.parseArgs("--database %s://u@127.0.0.1:%d/shop %s"
                 .formatted(scheme, FreePorts.allocate(), arguments)
                 .split(" "));
+        return flags.defineStore(line, _ -> {});
+    }
 
-        SeededStore store = flags.defineStore(line, _ -> {});
-
-        assertThat(store.storeConfig().spec().policy().turns().mode()).isEqualTo(mode);
-        assertThat(store.toJson(Map.of(), "").contains("Turns")).isEqualTo(mode != TurnSettings.Mode.ON);
+    @Test
+    void noForesightFlagNeedsTheDatabaseFlag() {
+        assertThat(CommandNode.runWithoutServer("serve", "--no-foresight").err())
+                .contains("--no-foresight: only with --database");
     }
 
     @Test

@@ -286,6 +286,12 @@ public final class ChangeJob implements AutoCloseable {
         }
     }
 
+    /** See {@link ChunkExecutor#omitsNewMatches}. Returns false before the job has found its start position. */
+    public boolean omitsNewMatches() {
+        ChunkExecutor started = chunks();
+        return started != null && started.omitsNewMatches();
+    }
+
     /** Returns the keys among which this run has changed rows, such as "id up to 1127"; empty if they form no range. */
     public String describeTouchedKeys() {
         return context.touchedKeys().describe();

@@ -234,10 +234,19 @@ final class BulkJobVerifier {
                 now.orders().keySet(),
                 n -> (matchedThroughout.contains(n) || wouldHaveMatchedThroughout.contains(n))
                         && !changed.contains(n)
-                        && (tenant.isEmpty()
-                                || rowByNumber(now.orders(), n)
-                                        .columnValue("tenant")
-                                        .equals(tenant)));
+                        && belongsToTenant(n, tenant));
+    }
+
+    /** Returns the unchanged orders that match now, and would also match without the job, for one tenant or, if empty, for all. */
+    Set<Integer> findUnchangedMatches(String tenant) {
+        return filterToSortedSet(
+                job.reads() == WhereClauseKind.CHANCE ? Set.of() : now.matching(),
+                n -> wouldMatch.contains(n) && !changed.contains(n) && belongsToTenant(n, tenant));
+    }
+
+    private boolean belongsToTenant(int order, String tenant) {
+        return tenant.isEmpty()
+                || rowByNumber(now.orders(), order).columnValue("tenant").equals(tenant);
     }
 
     void verifyKeyListCleanedUp() throws SQLException {

@@ -121,6 +121,10 @@ final class JobTestCaseGenerator {
             condition = "(" + condition + ") and " + ChangeArgumentsGenerator.NO_ITEMS;
         }
         String assignments = action == JobAction.UPDATE ? dice.pickTemplateAndFillInNumbers(ASSIGNMENTS) : "";
+        if (assignments.equals("times = 1") && reads != WhereClauseKind.CHANCE && extraDice.chanceOneIn(2)) {
+            // After a stop, such an update returns to the rows before its checkpoint.
+            condition = "(" + condition + ") and times = 0";
+        }
         return new JobTestCase(
                 schema,
                 action,

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Executes one test case: runs the job step by step, injects events between the steps, and follows the command's advice
@@ -67,6 +68,10 @@ final class JobTestCaseRunner implements TestCaseRun {
         final StepwiseJobRunner engine;
         final Map<String, Long> ownCounts = new HashMap<>();
         Map<String, Long> totalsAtStart = Map.of();
+
+        /** The unchanged orders that have matched since this run's first step, while no other run was at work. */
+        final Set<Integer> pendingOrders = new TreeSet<>();
+
         int steps;
         boolean diesAtFault;
 
@@ -219,11 +224,14 @@ final class JobTestCaseRunner implements TestCaseRun {
         Map<String, Long> tenantTotals = totals.computeIfAbsent(run.tenant, _ -> new HashMap<>());
         if (run.steps++ == 0) {
             run.totalsAtStart = Map.copyOf(tenantTotals);
+            run.pendingOrders.addAll(check.findUnchangedMatches(run.tenant));
         }
+        running.stream().filter(other -> other != run).forEach(other -> other.pendingOrders.clear());
         int faultsBefore = run.network.faultCount();
         JobStepResult progress = run.engine.runNextStep();
         story.add("run " + run.number + ": " + progress);
         BulkJobVerifier.ChangedRows changes = check.verifyChangesOfLastStep();
+        run.pendingOrders.retainAll(check.findUnchangedMatches(run.tenant));
         if (!changes.orders().isEmpty()) {
             story.add("  changed the orders "
                     + (job.hasLongKeys() ? changes.orders().size() : changes.orders()));
@@ -366,6 +374,11 @@ final class JobTestCaseRunner implements TestCaseRun {
             othersHaveWritten = true;
         }
         check.recordConcurrentWrites();
+        for (SimulatedJobProcess run : running) {
+            // A row with a changed key counts as a new row.
+            run.pendingOrders.retainAll(
+                    event == JobDisturbance.WRITE ? check.findUnchangedMatches(run.tenant) : Set.of());
+        }
     }
 
     private void scheduleConnectionLoss(SimulatedJobProcess run, boolean dies) {
@@ -479,6 +492,10 @@ final class JobTestCaseRunner implements TestCaseRun {
         if (finished.keptRows() == 0) {
             BulkJobVerifier.requireNoWrongRows(
                     missed, BulkJobGuarantee.TRUE_REPORT, "exit status 0, but missed orders");
+            BulkJobVerifier.requireNoWrongRows(
+                    run.engine.omitsNewMatches() ? Set.of() : run.pendingOrders,
+                    BulkJobGuarantee.TRUE_REPORT,
+                    "reported 0 remaining rows, but left orders that matched throughout its last run");
         } else if (job.isAllowedToFail() || (othersHaveWritten && job.mayChangeWhichRowsMatch())) {
             outcome = JobOutcome.KEPT_ROWS;
             keptRowsStatement = finished.keptRowsStatement().or(() -> keptRowsStatement);

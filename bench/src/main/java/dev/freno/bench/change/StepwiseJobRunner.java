@@ -46,6 +46,7 @@ final class StepwiseJobRunner implements AutoCloseable {
     private boolean wasAccepted;
     private boolean hasResumed;
     private boolean hasWorked;
+    private boolean omitsNewMatches;
     private int failures;
 
     /**
@@ -133,6 +134,7 @@ final class StepwiseJobRunner implements AutoCloseable {
     private final class StepRecorder implements ChangeRunner.Listener {
         @Override
         public void onStep(ChangeJob job, StepResult step) {
+            omitsNewMatches |= job.omitsNewMatches() || (step instanceof StepResult.JobReady start && start.isDone());
             lastStep = new JobStepResult.Running(
                     switch (step) {
                         case StepResult.JobReady ready -> {
@@ -201,6 +203,11 @@ final class StepwiseJobRunner implements AutoCloseable {
     /** Returns true if this run's first statement has resumed from the checkpoint of an earlier run. */
     boolean hasResumed() {
         return hasResumed;
+    }
+
+    /** Returns true if the command reports that it has not examined all rows. */
+    boolean omitsNewMatches() {
+        return omitsNewMatches;
     }
 
     static boolean errorSuggestsNewJobName(String message) {

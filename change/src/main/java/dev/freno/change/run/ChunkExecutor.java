@@ -47,6 +47,7 @@ public final class ChunkExecutor {
     private final SlowChunkNotices slowChunks;
     private final TouchedKeys touched;
     private final ChangePlan plan;
+    private final boolean omitsNewMatches;
 
     /** The network round-trip time of a chunk's statements, which does not depend on the size of the chunk. */
     private final long networkNanos;
@@ -95,8 +96,10 @@ public final class ChunkExecutor {
                 : StartingPoint.resuming(earlier);
         KeyListMetadata list = start.list();
         this.listParts = start.listParts();
+        boolean revisitsLowerKeys =
+                earlier != null && list == null && ResumeCheck.revisitsLowerKeys(transactions, job, earlier);
         this.chunker = list == null
-                ? strategy.chunker(size.keysPerIndexRead(), size.keysPerIndexRead())
+                ? strategy.chunker(size.keysPerIndexRead(), size.keysPerIndexRead(), revisitsLowerKeys)
                 : new KeyListChunker(transactions, store, list, start.listedRows(), strategy.groupBoundaries());
         this.writer = new ChunkTransaction(
                 transactions,
@@ -108,6 +111,16 @@ public final class ChunkExecutor {
         this.networkNanos = plan.statements().size()
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         this.checkpoint = start.findFirstCheckpoint(transactions, job, chunker);
+        // Without a key, a delete or update ends with a search of the whole table.
+        boolean examinesAllRows = revisitsLowerKeys
+                || checkpoint.position().doneTo() == null
+                || (!plan.key().isUnique() && plan.matching() != null);
+        this.omitsNewMatches = earlier != null && (isFinished(earlier) || list != null || !examinesAllRows);
+    }
+
+    /** Returns whether the job continues from a checkpoint, and can miss rows that have begun to match since its start. */
+    public boolean omitsNewMatches() {
+        return omitsNewMatches;
     }
 
     private static boolean isFinished(@Nullable Checkpoint earlier) {
@@ -186,6 +199,9 @@ public final class ChunkExecutor {
 
     /** Changes the next chunk, and saves the checkpoint in the same transaction. */
     void executeNextChunk() throws SQLException {
+        if (checkpoint.position().doneTo() == null) {
+            touched.recordReturnToFirstRow();
+        }
         LockedRows.Attempt attempt = null;
         long startNanos = System.nanoTime();
         try {
@@ -318,8 +334,9 @@ public final class ChunkExecutor {
             return (long) postponed.keys().size();
         }
         Long rows = checkpoint.position().finished() ? null : chunker.matchingRowCount();
-        // The search of a delete without a key list has found the postponed rows again.
-        return rows == null || (checkpoint.list() == null && plan.isDelete())
+        // A search from the first row has found the postponed rows again.
+        return rows == null
+                        || (checkpoint.list() == null && checkpoint.position().doneTo() == null)
                 ? rows
                 : Long.valueOf(rows + postponed.keys().size());
     }

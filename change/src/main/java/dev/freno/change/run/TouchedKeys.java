@@ -52,6 +52,11 @@ public final class TouchedKeys {
         }
     }
 
+    /** If a resumed job returns to the lower keys, the ends of its first and its last chunk no longer enclose its changes. */
+    void recordReturnToFirstRow() {
+        isUnknown |= upTo != null;
+    }
+
     private void widen(@Nullable BigInteger from, BigInteger to) {
         lowest = highest == null ? from : lowest == null || from == null ? null : lowest.min(from);
         highest = highest == null ? to : highest.max(to);

@@ -26,6 +26,9 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     private @Nullable RemainingRowsEstimator estimator;
     private boolean needsCount;
 
+    /** Whether the job was resumed, and the user has not been warned of rows that this run omits. */
+    private boolean mayNeedResumeNote;
+
     /** Whether the job's share of its table is shown. After earlier runs, that share would be misleading. */
     private boolean needsShare;
 
@@ -47,10 +50,15 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     public void onStep(ChangeJob job, StepResult step) throws SQLException, InterruptedException {
         pacer.recordStep(job, step);
         ChangeSettings change = jobs.currentWork();
+        if (mayNeedResumeNote && job.omitsNewMatches()) {
+            mayNeedResumeNote = false;
+            tracker.onNewMatchesOmitted();
+        }
         switch (step) {
             case StepResult.JobReady ready -> {
                 tracker.onJobStarted(change.table(), change.pastTenseVerb(), ready);
                 status.onJobReady(job, jobs.describePlace());
+                mayNeedResumeNote = !ready.savedAt().isEmpty();
                 needsCount = run.countsRows();
                 estimator = needsCount ? null : new RemainingRowsEstimator(job::estimateRemainingRows, tracker);
                 needsShare = run.countsRows() && ready.changed() == 0;

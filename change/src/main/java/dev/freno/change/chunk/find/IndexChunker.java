@@ -34,6 +34,7 @@ public final class IndexChunker implements Chunker {
     private final IndexCursor cursor;
     private final int pageSize;
     private final long estimatedRows;
+    private final boolean revisitsLowerKeys;
 
     private IndexCursor.Page page = new IndexCursor.Page(List.of(), List.of());
     private boolean isFirstPage;
@@ -57,6 +58,7 @@ public final class IndexChunker implements Chunker {
      *
      * @param searchCondition the job's condition, or for an {@link IndexRangeChunker} a part of that condition
      * @param pageSize the number of keys that are held in memory
+     * @param revisitsLowerKeys whether a resumed update searches from the first row, as a delete always does
      */
     public IndexChunker(
             TransactionRunner transactions,
@@ -65,7 +67,8 @@ public final class IndexChunker implements Chunker {
             String searchCondition,
             IndexCursor cursor,
             int pageSize,
-            long estimatedRows) {
+            long estimatedRows,
+            boolean revisitsLowerKeys) {
         this.transactions = transactions;
         this.key = key;
         this.matching = matching;
@@ -73,6 +76,7 @@ public final class IndexChunker implements Chunker {
         this.cursor = cursor;
         this.pageSize = pageSize;
         this.estimatedRows = estimatedRows;
+        this.revisitsLowerKeys = revisitsLowerKeys;
     }
 
     @Override
@@ -88,8 +92,8 @@ public final class IndexChunker implements Chunker {
         if (last == null) {
             return earlier.asFinished();
         }
-        JobPosition position =
-                earlier.withRemainingKeyRange(matching.deletesRows() ? null : earlier.doneTo(), last.encode());
+        JobPosition position = earlier.withRemainingKeyRange(
+                matching.deletesRows() || revisitsLowerKeys ? null : earlier.doneTo(), last.encode());
         rowsInPass = 0;
         readPage(position, List.of());
         return page.keys().isEmpty() ? position.asFinished() : setCurrentPosition(position);

@@ -37,10 +37,10 @@ public final class KeysetChunker implements Chunker {
 
     private final TransactionRunner transactions;
     private final TableKey key;
-    private final boolean canStartOver;
+    private final boolean revisitsLowerKeys;
 
     /**
-     * The key at which an interrupted {@code DELETE} job was resumed. Rows with lower keys may have begun to match
+     * The key at which a job with {@link #revisitsLowerKeys} was resumed. Rows with lower keys may have begun to match
      * while the job was stopped, so the job rescans those rows after reaching the end of the table.
      */
     private @Nullable String resumedAt;
@@ -58,7 +58,7 @@ public final class KeysetChunker implements Chunker {
      */
     private record ChunkEnd(RowKey last, long rows, long maxRows) {}
 
-    public KeysetChunker(TransactionRunner transactions, TableKey key, boolean canStartOver) {
+    public KeysetChunker(TransactionRunner transactions, TableKey key, boolean revisitsLowerKeys) {
         if (!key.supportsKeysetPagination()) {
             throw new RefusedException(
                     Reason.NO_USABLE_KEY,
@@ -68,7 +68,7 @@ public final class KeysetChunker implements Chunker {
         }
         this.transactions = transactions;
         this.key = key;
-        this.canStartOver = canStartOver;
+        this.revisitsLowerKeys = revisitsLowerKeys;
     }
 
     @Override
@@ -88,8 +88,8 @@ public final class KeysetChunker implements Chunker {
         if (fresh.finished()) {
             return earlier.asFinished();
         }
-        boolean startsOver = canStartOver && fresh.end().equals(earlier.doneTo());
-        resumedAt = canStartOver && !startsOver ? earlier.doneTo() : null;
+        boolean startsOver = revisitsLowerKeys && fresh.end().equals(earlier.doneTo());
+        resumedAt = revisitsLowerKeys && !startsOver ? earlier.doneTo() : null;
         return earlier.withRemainingKeyRange(startsOver ? null : earlier.doneTo(), fresh.end());
     }
 

@@ -25,7 +25,8 @@ public record ChangeResult(
     public String toJson() {
         RowTotals thisRun = dryRunRows == null ? status.rowsOfThisRun() : dryRunRows;
         RowTotals allRuns = dryRunRows == null ? status.rowsOfAllRuns() : dryRunRows;
-        long remainingRows = stoppedBy == null && dryRunRows == null ? 0 : status.remainingRows();
+        long remainingRows =
+                stoppedBy == null && dryRunRows == null ? status.remainingRowsAtEnd() : status.remainingRows();
         List<Holds.Hold> holds = status.holds().longestFirst();
         Slowdowns slowed = status.slowdowns();
         JsonWriter json = JsonWriter.startObjectWithoutHtmlEscapes()

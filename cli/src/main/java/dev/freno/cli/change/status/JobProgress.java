@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param latest the latest chunk of this run; null before the first
  * @param count the latest count or estimate of the matching rows; null if there is none
  * @param touchedKeys the range of keys in which this run has changed rows; empty if there is no such range
+ * @param omitsNewMatches whether this run can miss rows that began to match after an earlier run had started the job
  */
 public record JobProgress(
         String table,
         StepResult.JobReady start,
         StepResult.@Nullable ChunkDone latest,
         @Nullable MatchingRows count,
-        String touchedKeys) {
+        String touchedKeys,
+        boolean omitsNewMatches) {
     /** Progress is shown as at most 99 % before the last chunk, because more rows may match than were counted. */
     private static final double MOST_SHARE = 0.99;
 
@@ -29,14 +31,18 @@ public record JobProgress(
     record MatchingRows(long total, long announced, long changedBefore, boolean isEstimate) {}
 
     JobProgress withChunk(StepResult.ChunkDone chunk, String keys) {
-        return new JobProgress(table, start, chunk, count, keys);
+        return new JobProgress(table, start, chunk, count, keys, omitsNewMatches);
+    }
+
+    JobProgress omittingNewMatches() {
+        return new JobProgress(table, start, latest, count, touchedKeys, true);
     }
 
     JobProgress withCount(long remaining, long changedBefore, boolean isEstimate) {
         long total = changedBefore + remaining;
         MatchingRows rows =
                 new MatchingRows(total, count == null ? total : count.announced(), changedBefore, isEstimate);
-        return new JobProgress(table, start, latest, rows, touchedKeys);
+        return new JobProgress(table, start, latest, rows, touchedKeys, omitsNewMatches);
     }
 
     /**

@@ -92,6 +92,11 @@ public record RunStatus(
         return hasUnfinishedJob() ? currentJob().remainingRows() : -1;
     }
 
+    /** Returns 0 for a finished run, or a negative number if one of its jobs has not examined all rows. */
+    long remainingRowsAtEnd() {
+        return jobs.stream().anyMatch(JobProgress::omitsNewMatches) ? -1 : 0;
+    }
+
     /** Returns the run's row for {@code freno_jobs}. {@link JobStatus} describes the parameters. */
     public JobStatus toJobStatus(
             JobStatus.State state,
@@ -110,7 +115,7 @@ public record RunStatus(
                 jobs.stream()
                         .mapToLong(job -> job.rowsOfAllRuns().distinctRows())
                         .sum(),
-                isFinished ? 0 : remainingRows(),
+                isFinished ? remainingRowsAtEnd() : remainingRows(),
                 account,
                 host,
                 checkpoint);

@@ -76,7 +76,7 @@ public final class RunTracker implements ThrottleListener {
         String table = jobTable.isEmpty() && !ready.tables().isEmpty()
                 ? ready.tables().getLast().table()
                 : jobTable;
-        JobProgress job = new JobProgress(table, ready, null, null, "");
+        JobProgress job = new JobProgress(table, ready, null, null, "", ready.isDone());
         synchronized (this) {
             jobs.add(job);
             verb = jobVerb;
@@ -84,6 +84,15 @@ public final class RunTracker implements ThrottleListener {
             speed = RunStatus.Speed.UNKNOWN;
         }
         printer.announceJob(job, jobVerb);
+    }
+
+    /** Records that the current job was resumed, and does not return to the rows that earlier runs have examined. */
+    public void onNewMatchesOmitted() {
+        synchronized (this) {
+            replaceCurrentJob(jobs.getLast().omittingNewMatches());
+        }
+        printer.printLine("Note: this run counts and changes only the rows after the checkpoint. Other rows that have"
+                + " begun to match since the job's first run stay unchanged.");
     }
 
     /**

@@ -30,7 +30,7 @@ class JsonResultPageTest {
             | `Rows` | integer | the rows that this run has changed |
             | `RowsOfAllRuns` | integer | `Rows`, plus the rows that earlier, stopped runs of the same job have changed |
             | `KeptRows` | integer | the rows that freno left unchanged although they may match |
-            | `RemainingRows` | integer or `null` | an [estimate](jobs.md#the-rows-that-are-left) of the rows that the current statement has yet to change |
+            | `RemainingRows` | integer or `null` | an [estimate](jobs.md#the-rows-that-are-left) of the rows that the current statement has yet to change. After a finished run, it is 0, or `null` if [a resumed job](jobs.md#resume) has not examined all rows |
             | `Seconds` | number | the duration of this run |
             | `HeldSeconds` | number | how long the run waited for permission to write |
             | `SlowedSeconds` | number | how long the run paused although it was allowed to write |
@@ -63,7 +63,7 @@ class JsonResultPageTest {
                 "", "", 0, 300_000, false, false, deletedOrders(300_000), StepResult.RestartBehavior.RESUMES);
         StepResult.ChunkDone chunk =
                 new StepResult.ChunkDone(1, 0, 0, 900_000, "", Duration.ZERO, false, deletedOrders(900_000), 0);
-        JobProgress job = new JobProgress("orders", start, chunk, null, "").withCount(850_000, 0, false);
+        JobProgress job = new JobProgress("orders", start, chunk, null, "", false).withCount(850_000, 0, false);
         Holds holds = new Holds(Map.of("", new Holds.Hold("db2 is 1.4 s behind", 1.4, Duration.ofMillis(12_500))));
         RunStatus status = new RunStatus(
                 0,

@@ -540,4 +540,16 @@ class ProgressPrinterTest {
         printing.get().onChunkCommitted(chunk(20, 100, 20, false), "");
         assertThat(printedText()).hasLineCount(5);
     }
+
+    /** Regression: a resumed update reported 0 remaining rows, although rows before its checkpoint matched. */
+    @Test
+    void finishedRunThatOmitsNewMatchesReportsNoNumberOfRemainingRows() {
+        tracker.onJobStarted("orders", "deleted", ready("7000", "2026-12-22 02:10:00", 5_000, 4_600, false));
+        tracker.onNewMatchesOmitted();
+        progressed(5_000, true);
+
+        assertThat(printedText()).contains("only the rows after the checkpoint");
+        assertThat(new ChangeResult(tracker.status(), null, null, null, 0).toJson())
+                .contains("\"Finished\":true", "\"RemainingRows\":null");
+    }
 }

@@ -346,8 +346,13 @@ public final class ChangeJob implements AutoCloseable {
     TransactionRunner workingTransactions() throws SQLException {
         if (!transactions.hasOpenConnection() || !transactions.connection().isValid(VALIDATION_SECONDS)) {
             close();
-            transactions.connect();
-            context.earlierJobs().confirm(transactions, true);
+            try {
+                transactions.connect();
+                context.earlierJobs().confirm(transactions, true);
+            } catch (SQLException unconfirmed) {
+                close();
+                throw unconfirmed;
+            }
         }
         return transactions;
     }

@@ -172,23 +172,53 @@ public final class ChangeRunner implements AutoCloseable {
      * are safe to repeat: a scheduler that retries after exit status 1 would otherwise change the other rows twice.
      */
     public boolean mayStartAnew() {
-        return keptRows == 0 || finishedJobs.stream().allMatch(FinishedJob::processesNoRowTwice);
+        return keptRows == 0
+                || finishedJobs.stream()
+                        .allMatch(finished -> finished.repeatSafety().processesNoRowTwice());
     }
 
     /**
-     * Marks all checkpoints as reported, so that the same command starts new jobs. Call it only after the user has seen
-     * the result, and only if {@link #mayStartAnew}. Uses the last job's connection, and so needs no further login.
+     * Returns whether the finished command may run again without the user's intent. A delete of the oldest 1,000 rows may not.
+     * Nor may a script with an update: {@code SET b = a} and {@code SET a = NULL} are each idempotent, but not together.
+     */
+    public boolean isSafeToRepeat() {
+        return finishedJobs.stream()
+                .allMatch(finished ->
+                        finished.repeatSafety().givesSameResult() && (finished.isDelete() || finishedJobs.size() == 1));
+    }
+
+    /**
+     * Replaces the last job's connection if it is lost.
+     *
+     * @throws dev.freno.change.sql.JobStoppedException if the new connection leads to a server that lacks the end of a job
+     */
+    public void reconnectIfNeeded() throws SQLException {
+        if (job != null) {
+            job.workingTransactions();
+        }
+    }
+
+    /**
+     * Marks all checkpoints as reported, so that the same command starts new jobs. Call it only if {@link #mayStartAnew}, and
+     * unless {@link #isSafeToRepeat}, only after the user has seen the result. Uses the last job's connection, and so needs
+     * no further login. After an error, the call can be repeated.
      */
     public void markResultShownToUser() throws SQLException {
         if (job == null) {
             return;
         }
         TransactionRunner transactions = job.workingTransactions();
-        transactions.connection().setAutoCommit(true);
-        transactions.requireWritableServer();
-        jobs.finish(transactions.connection());
-        for (FinishedJob finished : finishedJobs) {
-            finished.markResultShownToUser(transactions);
+        try {
+            transactions.connection().setAutoCommit(true);
+            transactions.requireWritableServer();
+            jobs.finish(transactions.connection());
+            for (FinishedJob finished : finishedJobs) {
+                finished.markResultShownToUser(transactions);
+            }
+        } catch (SQLException failed) {
+            // After a switchover, only a new connection leads to the new primary.
+            transactions.disconnect();
+            throw failed;
         }
     }
 

@@ -145,4 +145,25 @@ interface ChangeRunnerContract {
                 .isThrownBy(runner::markResultShownToUser)
                 .withMessageContaining("a job that had finished");
     }
+
+    @Test
+    default void onlyPlainDeletesAndASingleIdempotentUpdateAreSafeToRepeat() throws Exception {
+        createCounters();
+        ChangeTask purge = new ChangeTask.Delete("counters", "id > 50", null);
+        ChangeTask reset = new ChangeTask.Update("counters", "n = 1", "n = 0");
+
+        assertThat(isSafeToRepeat(purge, new ChangeTask.Delete("counters", "id < 5", null)))
+                .isTrue();
+        assertThat(isSafeToRepeat(reset)).isTrue();
+        assertThat(isSafeToRepeat(purge, reset)).isFalse();
+        assertThat(isSafeToRepeat(FIRST)).isFalse();
+        assertThat(isSafeToRepeat(new ChangeTask.Delete("counters", "id < (SELECT AVG(id) FROM counters)", null)))
+                .isFalse();
+    }
+
+    private boolean isSafeToRepeat(ChangeTask... tasks) throws Exception {
+        ChangeRunner runner = createRunner(database()::connect, tasks);
+        runner.runToEnd();
+        return runner.isSafeToRepeat();
+    }
 }

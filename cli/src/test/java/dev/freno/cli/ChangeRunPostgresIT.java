@@ -172,6 +172,60 @@ class ChangeRunPostgresIT extends JobsCommandContract {
         assertThat(queryLong("select max(n) from all_events")).isEqualTo(jobs);
     }
 
+    /** Regression: the run printed "Finished":true and exited with 1, and the next run silently changed nothing. */
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({
+        "DELETE FROM all_events, nologin, true",
+        "UPDATE all_events SET n = n + 1, login, true",
+        "UPDATE all_events SET n = n + 1, nologin, false"
+    })
+    void runSucceedsIfItsSessionsAreEndedDuringTheLastVacuum(
+            String change, String login, boolean startsNewJob, @TempDir Path directory) throws SQLException {
+        createEventsOfAnOrdinaryAccount(60_000);
+        execute("alter role keeper set vacuum_cost_delay = 100");
+        execute("alter role keeper set vacuum_cost_limit = 1");
+        String[] command = {"--quiet", "--json", "--vacuum", change + " WHERE id < 10"};
+        String sessions = " from pg_stat_activity where usename = 'keeper'";
+        try (FrenoProcess job = startChangeCommandAs("keeper", directory, command)) {
+            Eventually.eventually(
+                    "VACUUM runs",
+                    NodeFixture.SOON,
+                    () -> queryLong("select count(*)" + sessions + " and wait_event = 'VacuumDelay'") > 0);
+            execute("alter role keeper " + login);
+            execute("select pg_terminate_backend(pid, 60000)" + sessions + " order by query like 'VACUUM%'");
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("\"Finished\":true");
+            assertThat(job.err().contains("may only repeat the result")).isEqualTo(!startsNewJob);
+        }
+        execute("alter role keeper reset all");
+        execute("alter role keeper login");
+        execute("insert into all_events values (0, 0)");
+        try (FrenoProcess job = startChangeCommandAs("keeper", directory, command)) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("\"RemainingRows\":" + (startsNewJob ? "0" : "null"));
+            assertThat(job.err().contains("An earlier run finished")).isEqualTo(!startsNewJob);
+        }
+        assertThat(queryLong("select count(*) from all_events where id = 0 and n = 0"))
+                .isEqualTo(startsNewJob ? 0 : 1);
+    }
+
+    /** Regression: the finished job kept the account's last connection, so that VACUUM failed. */
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"DELETE FROM all_events", "UPDATE all_events SET n = n + 1"})
+    void lastVacuumGetsTheConnectionOfTheFinishedJob(String change, @TempDir Path directory) throws SQLException {
+        createEventsOfAnOrdinaryAccount(20);
+        execute("alter role keeper connection limit 1");
+        try (FrenoProcess job =
+                startChangeCommandAs("keeper", directory, "--quiet", change + " WHERE id < 10; VACUUM all_events")) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).isEmpty();
+        }
+        assertThat(queryLong("select relallvisible from pg_class where relname = 'all_events'"))
+                .isOne();
+    }
+
     /** Regression: read-only roles could read a script's encryption key in freno_jobs. */
     @ParameterizedTest
     @CsvSource({"SET, true", "SET LOCAL, {chunk}"})

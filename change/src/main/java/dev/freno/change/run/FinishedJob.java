@@ -2,6 +2,7 @@ package dev.freno.change.run;
 
 import dev.freno.change.checkpoint.CheckpointStore.SavedCheckpoint;
 import dev.freno.change.checkpoint.TableCheckpointStore;
+import dev.freno.change.plan.RepeatSafety;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.session.TransactionRunner;
@@ -15,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sessions opens connections with the job's own settings, in case the later job's role may not use the checkpoint
  * @param store null if the job has no checkpoint
- * @param processesNoRowTwice whether it does no harm if the same command starts the job anew
  */
 public record FinishedJob(
         JobConnectionFactory sessions,
         @Nullable TableCheckpointStore store,
         String runId,
         String serverIdentity,
-        boolean processesNoRowTwice) {
+        RepeatSafety repeatSafety,
+        boolean isDelete) {
     /**
      * Confirms that the server has the end of this job. A replica that was promoted may lack it.
      *

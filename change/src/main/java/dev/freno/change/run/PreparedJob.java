@@ -82,6 +82,7 @@ public record PreparedJob(
     public FinishedJob asFinished(JobConnectionFactory sessions, Checkpoint last) {
         TableCheckpointStore qualified =
                 store() instanceof TableCheckpointStore table ? table.inTable(jobsTable) : null;
-        return new FinishedJob(sessions, qualified, last.runId(), serverIdentity, processesNoRowTwice());
+        return new FinishedJob(
+                sessions, qualified, last.runId(), serverIdentity, plan().repeatSafety(), plan().isDelete());
     }
 }

@@ -135,6 +135,11 @@ public final class ScriptRun {
         return settings.toSqlScript();
     }
 
+    /** Returns whether the script has set user variables, whose values are kept for a resumed run. */
+    public boolean hasSavedVariables() {
+        return !saved.isEmpty();
+    }
+
     /** Deletes the saved values of the script's variables, so that the next run computes new values. */
     public void finishScript(Connection connection) throws SQLException {
         for (SavedVariablesRow values : saved) {

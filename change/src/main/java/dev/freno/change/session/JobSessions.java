@@ -3,6 +3,7 @@ package dev.freno.change.session;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlCall;
+import dev.freno.change.sql.SqlFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -32,6 +33,8 @@ public final class JobSessions implements JobConnectionFactory, AutoCloseable {
     private final AtomicInteger loginAttempts = new AtomicInteger();
     private final AtomicLong committedChunks = new AtomicLong();
     private @Nullable DatabaseSession idle;
+    private Runnable closeSpareConnection = () -> {};
+    private boolean replacesKilledSessions;
 
     /**
      * Prepares the sessions without connecting.
@@ -64,11 +67,32 @@ public final class JobSessions implements JobConnectionFactory, AutoCloseable {
         Sql.closeQuietly(reusable);
         loginAttempts.incrementAndGet();
         int requestsBeforeLogin = reconnectRequests.get();
-        DatabaseSession session = createSession(logIn());
+        DatabaseSession session = createSession(logInOrMakeRoom());
         if (reconnectRequests.get() != requestsBeforeLogin) {
             session.recordSwitchover();
         }
         return session;
+    }
+
+    private Connection logInOrMakeRoom() throws SQLException {
+        try {
+            return logIn();
+        } catch (SQLException refused) {
+            if (SqlFailure.of(refused).isConnectionLimit()) {
+                closeSpareConnection.run();
+            }
+            throw refused;
+        }
+    }
+
+    /** Sets what closes a spare connection when {@link #open} meets a connection limit, so that the caller's retry succeeds. */
+    public void whenConnectionsRunOut(Runnable action) {
+        closeSpareConnection = action;
+    }
+
+    /** Sets whether {@link #open} works after an administrator has ended a session. By default, that stops the run. */
+    public void setReplacesKilledSessions(boolean replaces) {
+        replacesKilledSessions = replaces;
     }
 
     /** Runs a query, because {@link Connection#isValid} would hide the error from the {@link KilledSessionDetector}. */
@@ -95,7 +119,7 @@ public final class JobSessions implements JobConnectionFactory, AutoCloseable {
     private DatabaseSession createSession(Connection opened) throws SQLException {
         try {
             DatabaseSession session = kind.createSession(opened, settings);
-            if (kills.examineServer(opened)) {
+            if (!replacesKilledSessions && kills.examineServer(opened)) {
                 throw new SQLTransientConnectionException("an administrator has ended the job's session");
             }
             sessions.removeIf(DatabaseSession::hasEnded);

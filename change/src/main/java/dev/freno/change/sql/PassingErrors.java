@@ -31,16 +31,12 @@ final class PassingErrors {
             "58030", // io_error, as during a failover of network storage
             "72000"); // snapshot_too_old
 
-    /** MySQL's error codes for an exceeded connection limit, which have a syntax error's SQLSTATE. */
-    private static final Set<Integer> CONNECTION_LIMIT_IN_MYSQL = Set.of(1203, 1226);
-
     /** The codes of MySQL and MariaDB that have a general SQLSTATE, mostly HY000. */
     private static final Set<Integer> CODES_IN_MYSQL = Set.of(
             1028, // ER_FILSORT_ABORT, after KILL QUERY
             1036, // ER_OPEN_AS_READONLY, with innodb_read_only
             1037, // ER_OUTOFMEMORY
             1038, // ER_OUT_OF_SORTMEMORY
-            1040, // ER_CON_COUNT_ERROR
             1041, // ER_OUT_OF_RESOURCES
             1105, // ER_UNKNOWN_ERROR, with which Aurora aborts a transaction for a patch or for scaling
             1135, // ER_CANT_CREATE_THREAD
@@ -90,7 +86,8 @@ final class PassingErrors {
     static boolean includes(SQLException error) {
         String state = error.getSQLState();
         String message = String.valueOf(error.getMessage());
-        if (CONNECTION_LIMIT_IN_MYSQL.contains(error.getErrorCode())) {
+        // MySQL reports the limit of an account with the SQLSTATE of a syntax error.
+        if (SqlFailure.CONNECTION_LIMIT_IN_MYSQL.contains(error.getErrorCode())) {
             return true;
         }
         if (error instanceof SQLNonTransientException && !(error instanceof SQLNonTransientConnectionException)) {

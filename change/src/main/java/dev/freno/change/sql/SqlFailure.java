@@ -31,6 +31,11 @@ public record SqlFailure(Kind kind, SQLException cause) {
     /** The line in which PostgreSQL's driver gives the number of the wrong character, beginning with 1. */
     public static final Pattern POSITION = Pattern.compile("\\n  Position: (\\d{1,9})");
 
+    private static final String CONNECTION_LIMIT = "53300";
+
+    /** The codes for {@code max_connections}, {@code max_user_connections}, and a limit of the account. */
+    static final Set<Integer> CONNECTION_LIMIT_IN_MYSQL = Set.of(1040, 1203, 1226);
+
     private static final String LOCK_TIMEOUT = "55P03";
     private static final int LOCK_TIMEOUT_IN_MYSQL = 1205;
 
@@ -78,6 +83,11 @@ public record SqlFailure(Kind kind, SQLException cause) {
     /** Returns whether a statement has waited in vain for a lock, as opposed to a deadlock or a serialization failure. */
     public boolean isLockTimeout() {
         return LOCK_TIMEOUT.equals(cause.getSQLState()) || cause.getErrorCode() == LOCK_TIMEOUT_IN_MYSQL;
+    }
+
+    /** Returns whether a login was refused because the account or the server has no connection left. */
+    public boolean isConnectionLimit() {
+        return CONNECTION_LIMIT.equals(cause.getSQLState()) || CONNECTION_LIMIT_IN_MYSQL.contains(cause.getErrorCode());
     }
 
     /** Returns whether a statement has tried to delete or change a row that a child row refers to, or the reverse. */

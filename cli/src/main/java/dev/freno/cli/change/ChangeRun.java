@@ -186,6 +186,7 @@ public final class ChangeRun {
     }
 
     private IOException recordFailure(IOException failure) {
+        isFinished = false;
         error = String.valueOf(failure.getMessage());
         log.printBufferedLines();
         return failure;
@@ -341,7 +342,7 @@ public final class ChangeRun {
 
     /**
      * Runs the jobs one after the other, and stops at the first job that does not finish. The checkpoints are marked as
-     * reported only after the last output, so that a run that is stopped or killed before then does not repeat the
+     * reported only after the last job, so that a run that is stopped or killed before then does not repeat the
      * finished jobs when it is started again.
      */
     private void runJobs(RunContext run, StatusPoller status, ServerFollower servers) throws SQLException, IOException {
@@ -385,25 +386,11 @@ public final class ChangeRun {
             view.printFinishedSummary(tracker.status());
             isFinished = true;
             status.reportFinishedRun();
-            runFinalStatements(list, run, leftovers);
-            printJsonOnce();
-            runner.markResultShownToUser();
-        }
-    }
-
-    /**
-     * Runs {@code --vacuum} and the side statements after the last job. Returns normally after a stop, so that the
-     * next night's run starts new jobs even if {@code --until} cancels a long {@code VACUUM}.
-     */
-    private void runFinalStatements(JobList list, RunContext run, JobLeftovers leftovers) throws SQLException {
-        try {
-            run.watcher().canceller().allowCancellingOfOpenTransactions();
-            leftovers.vacuumAtEnd();
-            list.runSideStatements(false);
-        } catch (InterruptedException stopped) {
-            view.printLine("Stopped after the last job. The statements that follow it have not all run.");
-        } finally {
-            run.watcher().canceller().stopCancelling();
+            boolean isMarked = new RunEnding(list, run, leftovers, runner).complete(this::printJsonOnce);
+            // With --quiet, a night in which a job does nothing must not pass without a mail from cron.
+            if (!isMarked || tracker.status().repeatsEarlierResult()) {
+                log.printBufferedLines();
+            }
         }
     }
 

@@ -156,7 +156,7 @@ final class JobList {
                 if (!statement.isQuery()) {
                     run.awaitPermission(Duration.ZERO);
                 }
-                runDespiteMigrations(statement);
+                runWithRetries(statement);
             } catch (SQLException failed) {
                 run.stop().throwIfStopRequested();
                 SqlFailure failure = SqlFailure.of(failed);
@@ -168,16 +168,20 @@ final class JobList {
         }
     }
 
-    /** Repeats a side statement that has given way to a migration, and has then had to wait for its locks. */
-    private void runDespiteMigrations(SideStatement statement) throws SQLException, InterruptedException {
+    /**
+     * Repeats a side statement that has given way to a migration, and has then had to wait for its locks. After the last job,
+     * also waits for a free connection, because the job's own connection is then given up.
+     */
+    private void runWithRetries(SideStatement statement) throws SQLException, InterruptedException {
         AtomicBoolean hasGivenWay = new AtomicBoolean();
-        Predicate<SqlFailure> isDueToMigration = failure -> {
+        Predicate<SqlFailure> isWorthRetrying = failure -> {
             if (failure.cause() instanceof GaveWayException) {
                 hasGivenWay.set(true);
             }
-            return hasGivenWay.get() && failure.kind() == SqlFailure.Kind.BUSY;
+            return (hasGivenWay.get() && failure.kind() == SqlFailure.Kind.BUSY)
+                    || (!hasNext() && failure.isConnectionLimit());
         };
-        run.newRetries(RunContext::describeRetry).run(isDueToMigration, () -> {
+        run.newRetries(RunContext::describeRetry).run(isWorthRetrying, () -> {
             scriptRun.runSideStatement(statement, run.sessions());
             return true;
         });
@@ -191,6 +195,10 @@ final class JobList {
     private static String describeChanges(ParsedJob job) {
         boolean hasSettings = job.changes().size() < job.statements().size();
         return (hasSettings ? ParsedJob.UserText.ofPlainStatements(job.changes()) : job.userText()).sql();
+    }
+
+    boolean hasSavedVariables() {
+        return scriptRun.hasSavedVariables();
     }
 
     /** Whether the script itself ends with {@code VACUUM} or {@code ANALYZE}. */

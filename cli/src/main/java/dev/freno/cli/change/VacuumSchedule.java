@@ -104,13 +104,14 @@ final class VacuumSchedule {
     }
 
     /** A failure is only a warning, because the job's result does not depend on VACUUM. */
-    private void vacuum(TableVacuum table, boolean analyzes) throws InterruptedException {
+    private void vacuum(TableVacuum table, boolean isAtEnd) throws InterruptedException {
         Retries retries = run.newRetries(failure -> "vacuuming again: " + failure.message());
         try {
             for (String partition : table.partitions()) {
                 Optional<String> warning = retries.run(
-                        failure -> failure.cause() instanceof GaveWayException,
-                        () -> vacuumWhenPermitted(partition, analyzes));
+                        failure ->
+                                failure.cause() instanceof GaveWayException || (isAtEnd && failure.isConnectionLimit()),
+                        () -> vacuumWhenPermitted(partition, isAtEnd));
                 warning.ifPresent(text -> run.view().printLineOnce("Warning: " + text));
             }
         } catch (SQLException failed) {

@@ -41,6 +41,11 @@ public record RunStatus(
         return jobs.getLast();
     }
 
+    /** Returns whether an earlier run has finished all jobs, so that this run has had nothing to do. */
+    public boolean repeatsEarlierResult() {
+        return !jobs.isEmpty() && jobs.stream().allMatch(job -> job.start().isDone());
+    }
+
     boolean hasUnfinishedJob() {
         return !jobs.isEmpty() && !currentJob().isFinished();
     }

@@ -14,8 +14,7 @@ record RunSummary(RunStatus status) {
     private static final int SHOWN_CAUSES = 5;
 
     String describeFinishedRun() {
-        if (!status.jobs().isEmpty()
-                && status.jobs().stream().allMatch(job -> job.start().isDone())) {
+        if (status.repeatsEarlierResult()) {
             return "An earlier run finished this job: " + describe(status.rowsOfEarlierRuns())
                     + ". Nothing was changed now. Run the same command again for a new job.";
         }

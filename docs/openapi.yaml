@@ -344,7 +344,7 @@ paths:
         in: query
         description: >-
           How long the app is held after each notification, such as `90s` or `2h`; 15 minutes by default, a day at most
-        schema: {type: string, pattern: '^\d{1,6}[smh]$'}
+        schema: {type: string, pattern: '^\d*\.?\d+(ms|[smhd])$'}
     post:
       tags: [Rules]
       operationId: alert
@@ -455,7 +455,7 @@ paths:
         in: path
         required: true
         description: List only the apps that have sent a check within this many minutes; 0 for all apps
-        schema: {type: integer, minimum: 0}
+        schema: {type: number, minimum: 0}
       - $ref: '#/components/parameters/nodes'
     get: *recent
 
@@ -822,7 +822,7 @@ components:
         `low` gives the check low priority. It is then refused for a second whenever a check of normal priority has
         found the store behind
       schema: {type: string}
-    wait: {name: wait, in: query, description: 'Answer when the app may write, or after this time: `500ms`, `5s`, `1m`, at most 60 s', schema: {type: string, pattern: '^\d+(ms|s|m)?$'}}
+    wait: {name: wait, in: query, description: 'Answer when the app may write, or after this time: `500ms`, `1.5s`, `1m`, at most 60 s', schema: {type: string, pattern: '^\d*\.?\d+(ms|[smhd])?$'}}
     worker:
       name: worker
       in: query
@@ -844,24 +844,24 @@ components:
       name: ttlMinutes
       in: query
       description: How long the rule lasts, in minutes. With 0, a throttle never expires, and a skip lasts 60 minutes
-      schema: {type: integer, minimum: 0, maximum: 5256000}
+      schema: {type: number, minimum: 0, maximum: 5256000}
     ttlMinutesInPath:
       name: ttlMinutes
       in: path
       required: true
       description: How long the rule lasts, in minutes. With 0, a throttle never expires, and a skip lasts 60 minutes
-      schema: {type: integer, minimum: 0, maximum: 5256000}
+      schema: {type: number, minimum: 0, maximum: 5256000}
     exemptMinutes:
       name: ttlMinutes
       in: query
       description: How long the exemption lasts, in minutes; 30 by default
-      schema: {type: integer, minimum: 1, maximum: 1440}
+      schema: {type: number, minimum: 1, maximum: 1440}
     exemptMinutesInPath:
       name: ttlMinutes
       in: path
       required: true
       description: How long the exemption lasts, in minutes
-      schema: {type: integer, minimum: 1, maximum: 1440}
+      schema: {type: number, minimum: 1, maximum: 1440}
     ratio: {name: ratio, in: query, description: Which share of the checks is refused, schema: {type: number, minimum: 0, maximum: 1}}
     ratioInPath: {name: ratio, in: path, required: true, description: Which share of the checks is refused, schema: {type: number, minimum: 0, maximum: 1}}
     store_name:
@@ -882,12 +882,12 @@ components:
       description: >-
         The start of the time range: `2026-01-02T07:00Z`, milliseconds since 1970, or a time relative to now, such as
         `-30m`. By default an hour ago
-      schema: {type: string, pattern: '^(\d+|-\d+[smhd]|\d{4}-.*)$'}
+      schema: {type: string, pattern: '^(\d+|-\d*\.?\d+(ms|[smhd])|\d{4}-.*)$'}
     to:
       name: to
       in: query
       description: The end of the time range, in the same formats as `from`. By default now
-      schema: {type: string, pattern: '^(\d+|-\d+[smhd]|\d{4}-.*)$'}
+      schema: {type: string, pattern: '^(\d+|-\d*\.?\d+(ms|[smhd])|\d{4}-.*)$'}
     format: {name: format, in: query, description: '`csv` for a table, as with `Accept: text/csv`', schema: {type: string}}
     nodes:
       name: nodes
@@ -1084,7 +1084,7 @@ components:
       additionalProperties: false
       description: The parameters of a throttle, as an alternative to the query string. At most 4 KiB.
       properties:
-        ttlMinutes: {type: integer, minimum: 0, maximum: 5256000}
+        ttlMinutes: {type: number, minimum: 0, maximum: 5256000}
         ratio: {type: number, minimum: 0, maximum: 1}
         store:
           type: string
@@ -1094,13 +1094,13 @@ components:
       type: object
       additionalProperties: false
       properties:
-        ttlMinutes: {type: integer, minimum: 0, maximum: 5256000}
+        ttlMinutes: {type: number, minimum: 0, maximum: 5256000}
         reason: {type: string, maxLength: 200}
     Exempt:
       type: object
       additionalProperties: false
       properties:
-        ttlMinutes: {type: integer, minimum: 1, maximum: 1440}
+        ttlMinutes: {type: number, minimum: 1, maximum: 1440}
         store:
           type: string
           description: Limits the rule to this store. Name the store without its type, such as `main1`
@@ -1109,7 +1109,7 @@ components:
       type: object
       additionalProperties: false
       properties:
-        ttlMinutes: {type: integer, minimum: 0, maximum: 5256000}
+        ttlMinutes: {type: number, minimum: 0, maximum: 5256000}
         store:
           type: string
           description: Limits the rule to this store. Name the store without its type, such as `main1`

@@ -25,6 +25,7 @@ import dev.freno.cli.terminal.SanitizingWriter;
 import dev.freno.cli.terminal.WindowSize;
 import dev.freno.server.BuildInfo;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
+import dev.freno.server.config.DurationText;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -79,7 +80,7 @@ public final class Freno extends FrenoCommand {
     private static final Pattern GUESS_FOR_CHANGE =
             Pattern.compile("(?is)(purge|delete|update|insert|archive|move|backfill|prune|cleanup)(\\s.*)?");
 
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,6})(ms|[smhd])|0");
+    private static final Duration LONGEST_TIME = Duration.ofDays(999_999);
 
     /**
      * The subcommands that stop parsing options at their first positional argument, and pass the rest to another
@@ -308,23 +309,12 @@ public final class Freno extends FrenoCommand {
         }
     }
 
-    /** Parses a duration such as 500ms, 90s, 30m, 2h or 1d. */
+    /** Parses a duration such as 500ms, 1.5s, 30m, 2h or 1d. */
     private static Duration parseDuration(String text) {
-        Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            throw new TypeConversionException("'" + text + "' is no time such as 90s, 30m, 2h or 1d");
-        }
-        if (time.group(1) == null) {
-            return Duration.ZERO;
-        }
-        long count = Long.parseLong(time.group(1));
-        return switch (time.group(2)) {
-            case "ms" -> Duration.ofMillis(count);
-            case "s" -> Duration.ofSeconds(count);
-            case "m" -> Duration.ofMinutes(count);
-            case "h" -> Duration.ofHours(count);
-            default -> Duration.ofDays(count);
-        };
+        return DurationText.parse(text.equals("0") ? "0s" : text)
+                .filter(time -> time.compareTo(LONGEST_TIME) <= 0)
+                .orElseThrow(
+                        () -> new TypeConversionException("'" + text + "' is no time such as 1.5s, 30m, 2h or 1d"));
     }
 
     /** Parses a boolean flag value in any spelling that the original freno accepts, such as 1, t or TRUE. */

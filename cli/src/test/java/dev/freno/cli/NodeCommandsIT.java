@@ -183,7 +183,7 @@ class NodeCommandsIT {
                 check -a job                         | Missing required option: '--store=STORE'
                 wait -a job -s main1 --for 10        | '10' is no time
                 throttle job --ratio 7               | '7' is not a ratio
-                exempt job --for 25h                 | '1500' is not a time for an exemption: whole minutes from 1 to 1440
+                exempt job --for 25h                 | '1500' is not a time for an exemption: minutes from 1 to 1440
                 exempt job --for 0                   | '0' is not a time for an exemption
                 throttle job --for soon              | 'soon' is no time
                 throttle freno                       | 'freno' is an internal app

@@ -134,7 +134,10 @@ public final class QueryCommands {
 
         @Override
         protected NodeRequest buildRequest() {
-            return new NodeRequest("/recent-apps" + (since == null ? "" : "/" + Math.max(1, since.toMinutes())));
+            return new NodeRequest("/recent-apps"
+                    + (since == null
+                            ? ""
+                            : "/" + Math.max(1, since.plusSeconds(59).toMinutes())));
         }
 
         @Override

@@ -21,9 +21,12 @@ public record Expiry(long epochMillis) implements Comparable<Expiry> {
         if (ttlMinutes < 0) {
             throw new IllegalArgumentException("a TTL is 0 minutes or more, not " + ttlMinutes);
         }
-        return ttlMinutes == 0
-                ? NEVER
-                : new Expiry(Math.addExact(nowMillis, Math.multiplyExact(ttlMinutes, MILLIS_PER_MINUTE)));
+        return afterMillis(nowMillis, Math.multiplyExact(ttlMinutes, MILLIS_PER_MINUTE));
+    }
+
+    /** Like {@link #afterMinutes}, for a time to live of 0 or more milliseconds. */
+    public static Expiry afterMillis(long nowMillis, long ttlMillis) {
+        return ttlMillis == 0 ? NEVER : new Expiry(Math.addExact(nowMillis, ttlMillis));
     }
 
     public boolean isPermanent() {

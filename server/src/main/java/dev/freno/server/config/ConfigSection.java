@@ -3,12 +3,14 @@ package dev.freno.server.config;
 import dev.freno.server.config.ConfigProblem.ConfigLocation;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -198,14 +200,18 @@ public final class ConfigSection {
 
     public int readInt(String key) {
         ConfigKeys.KeyDescription description = context.keys().descriptionOf(object, key);
-        return readValue(
-                key,
-                value -> value.asInt((int) description.min(), (int) description.max(), description.timeUnit()),
-                (int) description.defaultNumber());
+        return readValue(key, value -> value.asInt((int) description.min(), (int) description.max()), (int)
+                description.defaultNumber());
     }
 
-    public Duration readMillis(String key) {
-        return Duration.ofMillis(readInt(key));
+    /** Reads a key whose name ends with a unit of time, such as {@code CacheMillis}. */
+    public Duration readDuration(String key) {
+        ConfigKeys.KeyDescription description = context.keys().descriptionOf(object, key);
+        ChronoUnit unit = Objects.requireNonNull(description.timeUnit(), key);
+        return readValue(
+                key,
+                value -> value.asDuration((int) description.min(), (int) description.max(), unit),
+                Duration.of((long) description.defaultNumber(), unit));
     }
 
     public double readNumber(String key) {

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import dev.freno.server.config.ConfigProblem.ConfigLocation;
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.math.RoundingMode;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +35,10 @@ record ConfigValue(
     private static final Pattern INTEGER = Pattern.compile("-?\\d+");
     private static final Pattern NUMBER =
             Pattern.compile("-?(\\d{1,30}(\\.\\d{1,30})?|\\.\\d{1,30})([eE][-+]?\\d{1,3})?");
-    private static final Pattern DURATION = Pattern.compile("(?i)(\\d{1,12}(?:\\.\\d{1,9})?) ?(ms|s|sec|m|min|h)");
+    private static final Pattern DURATION = Pattern.compile("(?i)(\\d{1,12}|\\d{0,12}\\.\\d{1,9}) ?(ms|s|sec|m|min|h)");
+
+    /** Rounds down, so that {@code "10m"} is converted to hours and back to exactly ten minutes. */
+    private static final MathContext UNIT_CONVERSION = new MathContext(15, RoundingMode.DOWN);
 
     /** Matches {@code $NAME} without braces, which users expect to be expanded as in a shell, but which is not. */
     private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$[A-Z][A-Z0-9]*(_[A-Z0-9]+)+");
@@ -161,21 +166,31 @@ record ConfigValue(
         return new Secret(revealed);
     }
 
-    /**
-     * Reads an integer from the configuration. The integer can also be in quotes, or come from an environment variable.
-     *
-     * @param unit what the number counts, if the key also takes a duration such as {@code "2s"}; otherwise null
-     */
-    int asInt(int min, int max, @Nullable ChronoUnit unit) {
-        String digits = isText() ? extractNumber(unit, "an integer") : literal;
+    /** Reads an integer from the configuration. The integer can also be in quotes, or come from an environment variable. */
+    int asInt(int min, int max) {
+        String digits = isText() ? extractNumber(null, "an integer") : literal;
         if (isText() ? !INTEGER.matcher(digits).matches() : type != JsonToken.VALUE_NUMBER_INT) {
             throw typeMismatch("an integer");
         }
-        double exactEnough = Double.parseDouble(digits);
-        if (exactEnough < min || exactEnough > max) {
+        return (int) parseWithin(digits, min, max);
+    }
+
+    /** Reads a number of the given unit, or a duration such as {@code "1.5s"}. The bounds are in that unit. */
+    Duration asDuration(int min, int max, ChronoUnit unit) {
+        String expected = "a number, or a duration such as \"1.5s\"";
+        if (!type.isNumeric() && !isText()) {
+            throw typeMismatch(expected);
+        }
+        String digits = isText() ? extractNumber(unit, expected) : literal;
+        return DurationText.toDuration(BigDecimal.valueOf(parseWithin(digits, min, max)), unit);
+    }
+
+    private static double parseWithin(String digits, int min, int max) {
+        double number = Double.parseDouble(digits);
+        if (number < min || number > max) {
             throw new IllegalArgumentException(digits + " is not within " + min + " to " + max);
         }
-        return Integer.parseInt(digits);
+        return number;
     }
 
     /**
@@ -220,7 +235,7 @@ record ConfigValue(
                     };
             return new BigDecimal(duration.group(1))
                     .multiply(BigDecimal.valueOf(writtenUnit.getDuration().toMillis()))
-                    .divide(BigDecimal.valueOf(unit.getDuration().toMillis()), MathContext.DECIMAL64)
+                    .divide(BigDecimal.valueOf(unit.getDuration().toMillis()), UNIT_CONVERSION)
                     .stripTrailingZeros()
                     .toPlainString();
         }

@@ -144,7 +144,7 @@ public sealed interface HostDiscoverySettings {
             }
             List<InstanceKey> seeds = readHosts(settings, "Seeds", port);
             List<InstanceKey> replicas = readHosts(settings, "Replicas", port);
-            Duration forgetAfter = Duration.ofSeconds(settings.readInt("ForgetAfterSeconds"));
+            Duration forgetAfter = settings.readDuration("ForgetAfterSeconds");
             if (!forgetAfter.isZero() && !replicas.isEmpty()) {
                 settings.reportWarning("ForgetAfterSeconds", "not used, since Replicas names the servers");
             }
@@ -242,7 +242,7 @@ public sealed interface HostDiscoverySettings {
             String addresses = hasAddresses ? "Addresses" : "ProxySQLAddresses";
             String user = settings.parseStringValue("User", cluster.readString("ProxySQLUser"), text -> text);
             int hostgroup = settings.readInt("HostgroupID");
-            int ttlSecs = settings.readInt("IgnoreServerTTLSecs");
+            Duration ttl = settings.readDuration("IgnoreServerTTLSecs");
             if (!from.hasNonEmptyValue(addresses)) {
                 settings.reportError("Addresses", "required here or as ProxySQLAddresses");
             }
@@ -258,7 +258,7 @@ public sealed interface HostDiscoverySettings {
                     settings.readValue("Password", ConfigValue::asSecret, cluster.readSecret("ProxySQLPassword")),
                     TlsSettings.read(settings.subsection("TLS", cluster.inheritingSubsection("ProxySQLTLS"))),
                     hostgroup,
-                    Duration.ofSeconds(ttlSecs == 0 ? 30 : ttlSecs));
+                    ttl.isZero() ? Duration.ofSeconds(30) : ttl);
         }
 
         @Override
@@ -303,13 +303,13 @@ public sealed interface HostDiscoverySettings {
             List<String> cells = settings.findValue("Cells") == null
                     ? cluster.readList("VitessCells", text -> text)
                     : settings.readList("Cells", text -> text);
-            int timeoutSecs = settings.readInt("TimeoutSecs");
+            Duration timeout = settings.readDuration("TimeoutSecs");
             return new Vitess(
                     api,
                     settings.readRequiredString("Keyspace", "required"),
                     settings.readString("Shard"),
                     cells.stream().filter(cell -> !cell.isEmpty()).toList(),
-                    Duration.ofSeconds(timeoutSecs == 0 ? 5 : timeoutSecs));
+                    timeout.isZero() ? Duration.ofSeconds(5) : timeout);
         }
 
         private static URI parseGrpcAddress(String text) {

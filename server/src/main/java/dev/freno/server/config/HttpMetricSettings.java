@@ -46,14 +46,14 @@ public record HttpMetricSettings(
                     1);
         }
         URI query = buildPrometheusUrl(
-                url, section.readRequiredString("Query", "required"), section.readInt("MaxAgeSeconds"));
+                url, section.readRequiredString("Query", "required"), section.readDuration("MaxAgeSeconds"));
         return new HttpMetricSettings(query, token, null, section.readInt("MinSeries"));
     }
 
-    private static URI buildPrometheusUrl(URI server, String query, int maxAgeSeconds) {
+    private static URI buildPrometheusUrl(URI server, String query, Duration maxAge) {
         String base = server.toString().replaceFirst("/+$", "");
         return URI.create(base + "/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8)
-                + "&lookback_delta=" + maxAgeSeconds);
+                + "&lookback_delta=" + DurationText.formatSeconds(maxAge));
     }
 
     private static String requireJsonPointer(String text) {

@@ -76,11 +76,11 @@ public record NodeConfig(
                 groupReader.apply(root, identity),
                 StoreConfigReader.readAll(root.subsection("Stores"), plugins),
                 new FollowerSettings(
-                        root.readMillis("StandbyProbeMillis"),
+                        root.readDuration("StandbyProbeMillis"),
                         root.readEnum("FollowerRequests", FollowerRequestMode.class)),
-                Duration.ofMinutes(root.readInt("DefaultThrottleTTLMinutes")),
+                root.readDuration("DefaultThrottleTTLMinutes"),
                 stateDirectory(root),
-                Duration.ofHours(root.readInt("HistoryHours")),
+                root.readDuration("HistoryHours"),
                 plugins.readFeatureSettings(feature -> feature.readNodeSettings(root)),
                 root.context().restartOnlyValues());
     }

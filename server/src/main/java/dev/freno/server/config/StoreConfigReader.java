@@ -159,7 +159,7 @@ final class StoreConfigReader {
         var _ = readMetric(MetricSpec.DEFAULT_NAME, all, probe, settings.metricDefaults(0), true);
         readIgnoreRules(all);
         readIgnoredHosts(all);
-        all.readInt("JoinGraceSeconds");
+        all.readDuration("JoinGraceSeconds");
         readTurnSettings(all);
         readHttpCheck(all);
         var _ = plugins.readFeatureSettings(feature -> feature.readStoreSettings(all));
@@ -222,8 +222,7 @@ final class StoreConfigReader {
         StoreConfig.HttpCheck httpCheck = readHttpCheck(store);
         List<FeatureSettings> features = plugins.readFeatureSettings(feature -> feature.readStoreSettings(store));
         HostIgnoreRules ignore = readIgnoreRules(store);
-        long joinGraceNanos =
-                Duration.ofSeconds(store.readInt("JoinGraceSeconds")).toNanos();
+        long joinGraceNanos = store.readDuration("JoinGraceSeconds").toNanos();
         StoreSpec.RecoveryPeriod recovery = readRecovery(store, specs);
         TurnSettings turns = readTurnSettings(store);
         if (name.isEmpty() || specs.isEmpty()) {
@@ -246,8 +245,8 @@ final class StoreConfigReader {
     }
 
     private static ProbeSettings readProbeSettings(ConfigSection store) {
-        Duration interval = store.readMillis("ProbeIntervalMillis");
-        Duration dormant = store.readMillis("DormantProbeMillis");
+        Duration interval = store.readDuration("ProbeIntervalMillis");
+        Duration dormant = store.readDuration("DormantProbeMillis");
         if (!dormant.isZero() && dormant.compareTo(interval) < 0) {
             store.reportError(
                     "DormantProbeMillis",
@@ -256,9 +255,9 @@ final class StoreConfigReader {
         }
         return new ProbeSettings(
                 interval,
-                store.readMillis("MaxProbeMillis"),
-                store.readMillis("CacheMillis"),
-                store.readMillis("ProbeDeadlineMillis"),
+                store.readDuration("MaxProbeMillis"),
+                store.readDuration("CacheMillis"),
+                store.readDuration("ProbeDeadlineMillis"),
                 dormant);
     }
 
@@ -422,7 +421,7 @@ final class StoreConfigReader {
     }
 
     private static Duration readMaxReadingAge(ConfigSection metric, ProbeSettings probe, boolean isAge) {
-        Duration freshness = metric.readMillis("FreshnessMillis");
+        Duration freshness = metric.readDuration("FreshnessMillis");
         if (freshness.isZero()) {
             return probe.defaultMaxReadingAge(isAge);
         }
@@ -440,7 +439,7 @@ final class StoreConfigReader {
      * Returns null if no such period is configured.
      */
     private static StoreSpec.@Nullable RecoveryPeriod readRecovery(ConfigSection store, List<MetricSpec> metrics) {
-        Duration duration = store.readMillis("RecoveryDurationMillis");
+        Duration duration = store.readDuration("RecoveryDurationMillis");
         double highest = metrics.isEmpty() ? 0 : metrics.getFirst().threshold();
         boolean isGiven = store.findValue("RecoveryThreshold") != null;
         double threshold = isGiven ? store.readNumber("RecoveryThreshold") : highest;

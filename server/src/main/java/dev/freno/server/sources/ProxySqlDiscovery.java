@@ -2,6 +2,7 @@ package dev.freno.server.sources;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.config.DurationText;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.net.FetchException;
 import dev.freno.server.sources.ProxySqlAdmin.ConnectionPoolTable;
@@ -70,8 +71,7 @@ final class ProxySqlDiscovery implements HostDiscoverySource {
                     if (now < recoveredAtNanos.getOrDefault(host, now)) {
                         unconfirmed.put(
                                 host,
-                                "back for less than "
-                                        + settings.ignoreServerTtl().toSeconds() + " s");
+                                "back for less than " + DurationText.formatSeconds(settings.ignoreServerTtl()) + " s");
                     } else {
                         hosts.add(host);
                     }

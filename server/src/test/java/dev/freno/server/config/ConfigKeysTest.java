@@ -127,7 +127,7 @@ class ConfigKeysTest {
     @ParameterizedTest
     @MethodSource("keys")
     void everyKeyRejectsAValueOfTheWrongType(Placed placed) {
-        String takes = placed.key().typeAndBounds();
+        String takes = placed.key().timeUnit() == null ? placed.key().typeAndBounds() : "number";
         String wrong = takes.startsWith("string") || takes.startsWith("`") ? "5" : "\"nonsense\"";
         String expected = takes.startsWith("list of strings")
                 ? "a list of strings"

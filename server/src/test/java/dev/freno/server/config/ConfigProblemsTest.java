@@ -112,7 +112,9 @@ class ConfigProblemsTest {
                 Arguments.of("\"IgnoreHostsCount\":-1", ".IgnoreHostsCount: -1 is not within 0 to 2147483647"),
                 Arguments.of("\"JoinGraceSeconds\":-1", ".JoinGraceSeconds: -1 is not within 0 to 86400"),
                 Arguments.of("\"JoinGraceSeconds\":86401", ".JoinGraceSeconds: 86401 is not within 0 to 86400"),
-                Arguments.of("\"JoinGraceSeconds\":1.5", ".JoinGraceSeconds: expected an integer, found 1.5"),
+                Arguments.of(
+                        "\"JoinGraceSeconds\":true",
+                        ".JoinGraceSeconds: expected a number, or a duration such as \"1.5s\", found true"),
                 Arguments.of("\"CacheMillis\":-1", ".CacheMillis: -1 is not within 0 to 86400000"),
                 Arguments.of("\"DormantProbeMillis\":300001", ".DormantProbeMillis: 300001 is not within 0 to 300000"),
                 Arguments.of(

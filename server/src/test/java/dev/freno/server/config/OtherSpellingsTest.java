@@ -157,13 +157,15 @@ class OtherSpellingsTest {
     }
 
     @Test
-    void durationIsConvertedOnlyForTimeKeysThatCanRepresentIt() {
+    void durationIsConvertedOnlyForTimeKeys() {
         assertThat(fixture.loadSingleStore(configWithCluster("\"CacheMillis\": \"2s\""))
                         .probe()
                         .cache())
                 .isEqualTo(Duration.ofSeconds(2));
-        assertThat(fixture.problemMessages(configWithCluster("\"JoinGraceSeconds\": \"500ms\"")))
-                .hasSize(1);
+        assertThat(fixture.loadSingleStore(configWithCluster("\"JoinGraceSeconds\": \"500ms\", \"CacheMillis\": 1.5"))
+                        .probe()
+                        .cache())
+                .isEqualTo(Duration.ofMillis(2));
         assertThat(fixture.problemMessages(configWithCluster("\"Port\": \"1s\"")))
                 .hasSize(1);
     }

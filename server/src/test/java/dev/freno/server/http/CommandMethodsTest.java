@@ -138,7 +138,7 @@ class CommandMethodsTest {
     void invalidBodyReturns400WithTheCauseAndChangesNothing() throws Exception {
         for (List<String> row : List.of(
                 List.of("{\"ttl\":5}", "'ttl' is no key here; possible keys: ratio, reason, store, ttlMinutes"),
-                List.of("{\"ttlMinutes\":1.5}", "'1.5' is not a TTL"),
+                List.of("{\"ttlMinutes\":-1.5}", "'-1.5' is not a TTL"),
                 List.of("{\"ratio\":2}", "'2' is not a ratio"),
                 List.of("{\"ratio\":[1]}", "'ratio' has a value that is neither"),
                 List.of("{\"store\":\"mysql/ok\"}", "'mysql/ok' is not a store name"),

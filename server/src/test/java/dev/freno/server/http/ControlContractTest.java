@@ -102,7 +102,7 @@ class ControlContractTest {
                         "a is no longer throttled on main1, set from 127.0.0.1",
                         "db1 is skipped, until 2026-01-02T03:05:05Z, set from 127.0.0.1",
                         "db1 is no longer skipped, set from 127.0.0.1",
-                        "GET /throttle-app/a/ttl/x from 127.0.0.1 is refused: 'x' is not a TTL: whole minutes from 0"
+                        "GET /throttle-app/a/ttl/x from 127.0.0.1 is refused: 'x' is not a TTL: minutes from 0"
                                 + " (permanent) to 5256000 (10 years)");
     }
 
@@ -295,7 +295,7 @@ class ControlContractTest {
     void invalidCommandReturns400QuotingTheInputAndChangesNothing() throws Exception {
         for (List<String> row : List.of(
                 List.of("/throttle-app/a/ttl/-5", "-5"),
-                List.of("/throttle-app/a/ttl/1.5", "1.5"),
+                List.of("/throttle-app/a/ttl/1.5.0", "1.5.0"),
                 List.of("/throttle-app/a/ttl/5256001", "5256001"),
                 List.of("/throttle-app/a/ttl/9223372036854775807", "9223372036854775807"),
                 List.of("/throttle-app/a/ttl/99999999999999999999", "99999999999999999999"),

@@ -88,11 +88,11 @@ class ExemptionTest {
         assertThat(node.get("/exempted-apps").body())
                 .isEqualTo("{\"a\":{\"ExpireAt\":\"2026-01-02T03:34:05Z\"},"
                         + "\"b/over\":{\"ExpireAt\":\"2026-01-03T03:04:05Z\",\"Reason\":\"why\"}}\n");
-        for (String wrong : List.of("0", "1441", "-1", "ever", "1.5")) {
+        for (String wrong : List.of("0", "1441", "-1", "ever", "1440.5")) {
             Response refused = node.get("/exempt-app/c/ttl/" + wrong);
             assertThat(refused.status()).isEqualTo(400);
             assertThat(refused.body())
-                    .contains("'" + wrong + "' is not a time for an exemption: whole minutes from 1 to 1440 (a day)");
+                    .contains("'" + wrong + "' is not a time for an exemption: minutes from 1 to 1440 (a day)");
         }
         assertThat(node.get("/exempt-app/freno").body()).contains("'freno' is an internal app of freno");
         assertThat(node.sendJson("POST", "/exempt-app/c", "{\"ratio\":1}").body())
@@ -168,5 +168,15 @@ class ExemptionTest {
                         "freno_verdicts_total{reason=\"EXEMPT\"} 1.0",
                         "freno_exemptions 1.0",
                         "freno_exemption_end_timestamp_seconds{app=\"archiver\",store_name=\"\"}");
+    }
+
+    @Test
+    void ttlCanHaveAFraction() throws Exception {
+        assertThat(status("/exempt-app/a/ttl/2.5")).isEqualTo(200);
+        assertThat(node.get("/exempted-apps").body()).contains("03:06:35Z");
+        assertThat(node.sendJson("POST", "/throttle-app/b", "{\"ttlMinutes\":1.5}")
+                        .status())
+                .isEqualTo(200);
+        assertThat(node.get("/throttled-apps").body()).contains("03:05:35Z");
     }
 }

@@ -123,7 +123,7 @@ class WaitTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"61s", "2m", "60001ms", "99999999999999999999", "-1s", "soon", "", "1.5s", "5S", "5 s", "s"})
+            strings = {"61s", "2m", "60001ms", "99999999999999999999", "-1s", "soon", "", "1.5m", "5S", "5 s", "s"})
     void invalidWaitParameterReturns400QuotingIt(String wait) throws IOException {
         Response answer = node.get("/check/app/mysql/ok?wait=" + wait.replace(" ", "%20"));
         assertThat(answer.status()).isEqualTo(400);
@@ -266,5 +266,11 @@ class WaitTest {
             read(node, 0.5);
             assertThat(answers).allMatch(answer -> answer.join().status() == 200);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.5s", "0.5", "0.5m"})
+    void waitCanHaveAFraction(String wait) throws IOException {
+        assertThat(node.get("/check/app/mysql/ok?wait=" + wait).status()).isEqualTo(200);
     }
 }

@@ -4,6 +4,7 @@ import dev.freno.core.rules.Alert;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleScope;
+import dev.freno.server.config.DurationText;
 import dev.freno.server.http.routes.CommandRunner;
 import dev.freno.server.http.routes.RouteTable.RouteRequest;
 import dev.freno.server.http.wire.HttpAnswer;
@@ -18,8 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,6 @@ public final class AlertRoutes {
     private static final Duration DEFAULT_DURATION = Duration.ofMinutes(15);
 
     private static final Duration MAX_DURATION = Duration.ofDays(1);
-    private static final Pattern DURATION_PATTERN = Pattern.compile("([0-9]{1,6})([smh])");
 
     private static final String STORE = "store";
     private static final String FOR = "for";
@@ -152,14 +150,7 @@ public final class AlertRoutes {
     }
 
     private static Duration parseDuration(String text) throws RequestRejectedException {
-        Matcher time = DURATION_PATTERN.matcher(text);
-        Duration found = !time.matches()
-                ? Duration.ZERO
-                : switch (time.group(2)) {
-                    case "s" -> Duration.ofSeconds(Long.parseLong(time.group(1)));
-                    case "m" -> Duration.ofMinutes(Long.parseLong(time.group(1)));
-                    default -> Duration.ofHours(Long.parseLong(time.group(1)));
-                };
+        Duration found = DurationText.parse(text).orElse(Duration.ZERO);
         if (found.isZero() || found.compareTo(MAX_DURATION) > 0) {
             throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(text)
                     + " is not a time to hold an app: 90s, 15m, 2h, up to " + MAX_DURATION.toHours() + "h");

@@ -71,7 +71,7 @@ record WebhookSettings(
             headers.put("authorization", new Secret("Bearer " + token.reveal()));
         }
         List<String> topics = section.readList("Topics", WebhookSettings::parseTopic);
-        Duration minFailureDuration = Duration.ofSeconds(section.readInt("AfterSeconds"));
+        Duration minFailureDuration = section.readDuration("AfterSeconds");
         return new WebhookSettings(
                 name, url, headers, topics.isEmpty() ? DEFAULT_TOPICS : Set.copyOf(topics), minFailureDuration);
     }

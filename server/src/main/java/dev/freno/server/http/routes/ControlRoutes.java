@@ -16,6 +16,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,8 +70,7 @@ final class ControlRoutes {
             String ratio = request.pathOrQueryParameter(RATIO);
             String ttl = request.pathOrQueryParameter(TTL);
             boolean usesDefaults = ratio == null && ttl == null;
-            Expiry defaultExpiry =
-                    expiryAfter(node.config().defaultThrottleTtl().toMinutes());
+            Expiry defaultExpiry = expiryAfter(node.config().defaultThrottleTtl());
             return new RuleCommand.ThrottleApp(
                     RequestParameters.parseNonInternalAppName(request.pathParameter("app"), "throttled"),
                     parseStoreName(request),
@@ -101,7 +101,10 @@ final class ControlRoutes {
             return new RuleCommand.ExemptApp(
                     RequestParameters.parseNonInternalAppName(request.pathParameter("app"), "exempt"),
                     parseStoreName(request),
-                    expiryAfter(ttl == null ? Exemption.DEFAULT_MINUTES : RequestParameters.parseExemptionMinutes(ttl)),
+                    expiryAfter(
+                            ttl == null
+                                    ? Duration.ofMinutes(Exemption.DEFAULT_MINUTES)
+                                    : RequestParameters.parseExemptionMinutes(ttl)),
                     runner.readAuthorAndReason(request));
         });
     }
@@ -120,13 +123,12 @@ final class ControlRoutes {
     HttpAnswer pauseApps(RouteRequest call) throws RequestRejectedException {
         return runCommand(call, Set.of(EXCEPT, REASON, STORE, TTL), request -> {
             String ttl = request.queryParameter(TTL);
-            long minutes = ttl == null
-                    ? node.config().defaultThrottleTtl().toMinutes()
-                    : RequestParameters.parseTtlMinutes(ttl);
+            Duration duration =
+                    ttl == null ? node.config().defaultThrottleTtl() : RequestParameters.parseTtlMinutes(ttl);
             return new RuleCommand.PauseApps(new Pause(
                     parseStoreName(request),
                     RequestParameters.parseExceptedApps(request.queryParameterOfAnyLength(EXCEPT)),
-                    expiryAfter(minutes),
+                    expiryAfter(duration),
                     runner.readAuthorAndReason(request)));
         });
     }
@@ -145,10 +147,10 @@ final class ControlRoutes {
     HttpAnswer skipHost(RouteRequest call) throws RequestRejectedException {
         return runCommand(call, Set.of(REASON, TTL), request -> {
             String ttl = request.pathOrQueryParameter(TTL);
-            long minutes = ttl == null ? 0 : RequestParameters.parseTtlMinutes(ttl);
+            Duration duration = ttl == null ? Duration.ZERO : RequestParameters.parseTtlMinutes(ttl);
             return new RuleCommand.SkipHost(
                     RequestParameters.parseHost(request.pathParameter("hostName")),
-                    expiryAfter(minutes == 0 ? DEFAULT_SKIP_MINUTES : minutes),
+                    expiryAfter(duration.isZero() ? Duration.ofMinutes(DEFAULT_SKIP_MINUTES) : duration),
                     runner.readAuthorAndReason(request));
         });
     }
@@ -160,7 +162,7 @@ final class ControlRoutes {
                 Set.of(REASON),
                 request -> new RuleCommand.SkipHost(
                         SkippedHost.toForgetCommand(RequestParameters.parseHost(request.pathParameter("hostName"))),
-                        expiryAfter(FORGET_COMMAND_MINUTES),
+                        expiryAfter(Duration.ofMinutes(FORGET_COMMAND_MINUTES)),
                         runner.readAuthorAndReason(request)));
     }
 
@@ -241,7 +243,7 @@ final class ControlRoutes {
         return RequestParameters.parseStoreName(call.queryParameter(STORE_NAME));
     }
 
-    private Expiry expiryAfter(long ttlMinutes) {
-        return Expiry.afterMinutes(node.moments().now().epochMillis(), ttlMinutes);
+    private Expiry expiryAfter(Duration ttl) {
+        return Expiry.afterMillis(node.moments().now().epochMillis(), ttl.toMillis());
     }
 }

@@ -6,6 +6,7 @@ import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.DurationText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -13,7 +14,6 @@ import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -22,16 +22,16 @@ public final class RequestParameters {
     /** The longest TTL of a rule: ten years. */
     static final long MAX_TTL_MINUTES = 10L * 365 * 24 * 60;
 
+    private static final long MILLIS_PER_MINUTE = 60_000;
+    private static final Duration LONGEST_TIME_AGO = Duration.ofDays(999_999_999);
     private static final Duration DEFAULT_RANGE = Duration.ofHours(1);
 
     /** Matches a decimal number, but not {@code inf}, {@code nan}, hexadecimal notation or blanks. */
     private static final Pattern NUMBER = Pattern.compile("[+-]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]+)?");
 
     private static final Pattern WHOLE_NUMBER = Pattern.compile("\\+?[0-9]{1,18}");
-    private static final Pattern WAIT = Pattern.compile("([0-9]{1,18})(ms|s|m|)");
 
     private static final Pattern MILLIS = Pattern.compile("[0-9]{1,15}");
-    private static final Pattern AGO = Pattern.compile("-([0-9]{1,9})([smhd])");
 
     /** A non-empty time range, in milliseconds since 1970. */
     public record TimeRange(long fromMillis, long toMillis) {}
@@ -57,28 +57,40 @@ public final class RequestParameters {
         return number + 0.0; // adding 0.0 turns -0.0 into 0.0
     }
 
-    /** Parses the TTL of a rule, such as a throttle, in whole minutes. 0 means that the rule never expires. */
-    public static long parseTtlMinutes(String text) throws RequestRejectedException {
-        return parseWholeNumber(
+    /** Parses the TTL of a rule, such as a throttle, in minutes. 0 means that the rule never expires. */
+    public static Duration parseTtlMinutes(String text) throws RequestRejectedException {
+        return parseMinutesWithin(
                 text,
-                0,
+                Duration.ZERO,
                 MAX_TTL_MINUTES,
-                "a TTL: whole minutes from 0 (permanent) to " + MAX_TTL_MINUTES + " (10 years)");
+                "a TTL: minutes from 0 (permanent) to " + MAX_TTL_MINUTES + " (10 years)");
     }
 
-    /** Parses for how many whole minutes an app is exempt from throttling. An exemption cannot be permanent. */
-    public static long parseExemptionMinutes(String text) throws RequestRejectedException {
-        return parseWholeNumber(
+    /** Parses for how many minutes an app is exempt from throttling. An exemption cannot be permanent. */
+    public static Duration parseExemptionMinutes(String text) throws RequestRejectedException {
+        return parseMinutesWithin(
                 text,
-                1,
+                Duration.ofMinutes(1),
                 Exemption.MAX_MINUTES,
-                "a time for an exemption: whole minutes from 1 to " + Exemption.MAX_MINUTES
+                "a time for an exemption: minutes from 1 to " + Exemption.MAX_MINUTES
                         + " (a day); renew the exemption if you need longer");
     }
 
-    /** Parses the number of minutes that a report looks back, 0 or more. */
+    /** Parses the number of minutes that a report looks back, 0 or more, and rounds it up. */
     public static long parseMinutes(String text) throws RequestRejectedException {
-        return parseWholeNumber(text, 0, Long.MAX_VALUE, "a number of minutes: a whole number of 0 or more");
+        return Math.ceilDiv(
+                parseMinutesWithin(text, Duration.ZERO, Long.MAX_VALUE, "a number of minutes: 0 or more")
+                        .toMillis(),
+                MILLIS_PER_MINUTE);
+    }
+
+    private static Duration parseMinutesWithin(String text, Duration min, long maxMinutes, String description)
+            throws RequestRejectedException {
+        return DurationText.parse(text.replaceFirst("^\\+", "") + "m")
+                .filter(time ->
+                        time.compareTo(min) >= 0 && Math.ceilDiv(time.toMillis(), MILLIS_PER_MINUTE) <= maxMinutes)
+                .orElseThrow(() -> RequestRejectedException.badRequest(
+                        RequestRejectedException.quoteAndTruncate(text) + " is not " + description));
     }
 
     /**
@@ -118,28 +130,17 @@ public final class RequestParameters {
         }
     }
 
-    /**
-     * Parses a check's {@code wait} parameter: whole seconds, or a whole number with {@code ms}, {@code s} or
-     * {@code m}.
-     */
+    /** Parses a check's {@code wait} parameter: a number of seconds, or a number with a unit, such as {@code 500ms}. */
     public static Duration parseWaitTime(String text, Duration longest) throws RequestRejectedException {
-        Matcher wait = WAIT.matcher(text);
-        if (!wait.matches()) {
-            throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(text)
-                    + " is not a time to wait: whole seconds, or such as 500ms, 5s or 1m");
-        }
-        long number = Long.parseLong(wait.group(1));
-        long millis =
-                switch (wait.group(2)) {
-                    case "ms" -> 1;
-                    case "m" -> 60_000;
-                    default -> 1_000;
-                };
-        if (number > longest.toMillis() / millis) {
+        Duration wait = DurationText.parse(text)
+                .or(() -> DurationText.parse(text + "s"))
+                .orElseThrow(() -> RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(text)
+                        + " is not a time to wait: seconds, or such as 500ms, 1.5s or 1m"));
+        if (wait.compareTo(longest) > 0) {
             throw RequestRejectedException.badRequest(RequestRejectedException.quoteAndTruncate(text)
                     + " is too long a wait: " + longest.toSeconds() + "s at most");
         }
-        return Duration.ofMillis(number * millis);
+        return wait;
     }
 
     /**
@@ -166,16 +167,10 @@ public final class RequestParameters {
         if (MILLIS.matcher(text).matches()) {
             return Long.parseLong(text);
         }
-        Matcher ago = AGO.matcher(text);
-        if (ago.matches()) {
-            Duration unit =
-                    switch (ago.group(2)) {
-                        case "s" -> Duration.ofSeconds(1);
-                        case "m" -> Duration.ofMinutes(1);
-                        case "h" -> Duration.ofHours(1);
-                        default -> Duration.ofDays(1);
-                    };
-            return nowMillis - Long.parseLong(ago.group(1)) * unit.toMillis();
+        Duration ago =
+                text.startsWith("-") ? DurationText.parse(text.substring(1)).orElse(null) : null;
+        if (ago != null && ago.compareTo(LONGEST_TIME_AGO) <= 0) {
+            return nowMillis - ago.toMillis();
         }
         try {
             return OffsetDateTime.parse(text).toInstant().toEpochMilli();

@@ -67,7 +67,7 @@ class CommandsPageTest {
                 status.getCommandSpec().options().stream()
                         .filter(option -> !option.hidden() && isConnectionFlag(option))
                         .toList());
-        page.append("\nThey have these exit statuses, unless the command lists its own:\n");
+        page.append("\nThey have these exit statuses, unless the command gives a status another meaning:\n");
         appendExitStatuses(sharedExitStatuses());
     }
 
@@ -75,7 +75,9 @@ class CommandsPageTest {
         CommandSpec spec = command.getCommandSpec();
         page.append("\n### ").append(spec.qualifiedName()).append("\n\n");
         page.append(toMarkdown(spec.usageMessage().description())).append('\n');
-        page.append("\n```usage\n").append(synopsis(command)).append("\n```\n");
+        if (!synopsis(command).equals(spec.qualifiedName() + " [OPTIONS]")) {
+            page.append("\n```usage\n").append(synopsis(command)).append("\n```\n");
+        }
 
         List<ArgSpec> arguments = Stream.<ArgSpec>concat(
                         spec.positionalParameters().stream(),
@@ -88,8 +90,9 @@ class CommandsPageTest {
         List<String> linksToEarlierFlags = new ArrayList<>();
         for (ArgSpec argument : arguments) {
             CommandSpec earlier = firstCommandByFlagRow.putIfAbsent(flagRow(argument, command.getHelp()), spec);
-            if (earlier != null && argument instanceof OptionSpec option) {
-                linksToEarlierFlags.add(linkTo(earlier, option.longestName()));
+            if (earlier != null) {
+                String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+                linksToEarlierFlags.add(linkTo(earlier, name));
             } else {
                 newArguments.add(argument);
             }
@@ -106,10 +109,11 @@ class CommandsPageTest {
             linksToEarlierFlags.add("[node and login](#node-and-login)");
         }
         if (!linksToEarlierFlags.isEmpty()) {
-            page.append("\nShared flags: " + String.join(", ", linksToEarlierFlags) + ".\n");
+            page.append("\nAlso: " + String.join(", ", linksToEarlierFlags) + ".\n");
         }
         List<String> statuses = spec.usageMessage().exitCodeList().entrySet().stream()
                 .map(status -> status.getKey() + ":" + status.getValue())
+                .filter(status -> !asksNode || !sharedExitStatuses().contains(status))
                 .toList();
         if (!statuses.isEmpty() && !statuses.equals(sharedExitStatuses())) {
             appendExitStatuses(statuses);

@@ -96,8 +96,9 @@ abstract class JobsCommandContract extends ChangeRunContract {
 
     @Test
     void documentedSqlStopsAJobDuringItsKeySearch(@TempDir Path directory) throws SQLException, IOException {
-        String page = Files.readString(FrenoProcess.PROJECT.resolve("docs/jobs.md"));
-        String sql = page.replaceFirst("(?s).*```sql\n(.*?)```.*", "$1");
+        String source = Files.readString(
+                FrenoProcess.PROJECT.resolve("change/src/main/java/dev/freno/change/checkpoint/StopRequest.java"));
+        String sql = source.replaceFirst("(?s).*<pre>(.*?)</pre>.*", "$1").replace("\n *", "\n");
         try (FrenoProcess job =
                 startChangeCommand(directory, "--delete-from", "orders", "--where", slowKeySearchCondition())) {
             awaitSleepingKeySearch();

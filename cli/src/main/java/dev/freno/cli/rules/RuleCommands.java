@@ -166,7 +166,8 @@ public final class RuleCommands {
         @Option(
                 names = "--ratio",
                 paramLabel = "RATIO",
-                description = "Share of its checks to refuse, from 0 to 1 (default: 1).")
+                description =
+                        "Share of its plain checks to refuse, and of the time without turns, from 0 to 1 (default: 1).")
         private @Nullable String ratio;
 
         /**

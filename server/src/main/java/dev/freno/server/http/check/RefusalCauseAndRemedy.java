@@ -175,7 +175,7 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             case NO_SUCH_STORE ->
                 new RefusalCauseAndRemedy(
                         "No store has this name.",
-                        "`freno status` lists the stores. In a URL or a client, name a PostgreSQL store with its type:"
+                        "`freno status` lists the stores. In a URL or in Java, name a PostgreSQL store with its type:"
                                 + " `postgresql/STORE`.");
             case NOT_COLLECTED_YET ->
                 new RefusalCauseAndRemedy(

@@ -18,6 +18,8 @@ public final class BacklogEstimator {
     /** A delay that exceeds the usual delay by up to this share of the threshold can be an error of measurement. */
     private static final double NOISE = 0.2;
 
+    private static final double MIN_STEP = 0.02;
+
     private final InstanceKey host;
     private final double threshold;
     private final Deque<Write> unapplied = new ArrayDeque<>();
@@ -29,6 +31,7 @@ public final class BacklogEstimator {
     private double unappliedBytes;
     private double queueEmptyAt = Double.NEGATIVE_INFINITY;
     private double progressAt = Double.NEGATIVE_INFINITY;
+    private double releasedUntil = Double.NEGATIVE_INFINITY;
     private double drainUntil = Double.NEGATIVE_INFINITY;
     private boolean isOverdue;
 
@@ -56,7 +59,10 @@ public final class BacklogEstimator {
 
     /** Records a probe of the replica, which has applied everything that was written until {@code appliedUntil}. */
     public void recordProgress(double appliedUntil, double now) {
-        if (!unapplied.isEmpty() && unapplied.element().countedAt <= appliedUntil) {
+        // The same heartbeat, read again, gives a slightly different instant, which is no step of the replica.
+        boolean hasAdvanced = appliedUntil - releasedUntil > MIN_STEP;
+        if (hasAdvanced && !unapplied.isEmpty() && unapplied.element().countedAt <= appliedUntil) {
+            releasedUntil = appliedUntil;
             releaseWrites(appliedUntil, now);
         }
         isOverdue = !unapplied.isEmpty() && now > nextStepDueAt(now);

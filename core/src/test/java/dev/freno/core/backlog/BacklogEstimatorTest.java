@@ -66,6 +66,19 @@ class BacklogEstimatorTest {
     }
 
     @Test
+    void jitterOfARareHeartbeatDoesNotMakeTheNextBeatOverdue() {
+        // A reading that was 3 ms younger counted as a step, so half a second without a step held the jobs.
+        for (int step = 1; step <= 1000; step++) {
+            now = step / 100.0;
+            estimator.recordWrite(1e3, now);
+            if (step % 5 == 0) {
+                estimator.recordProgress(Math.floor(2 * now) / 2 + (step % 10 == 0 ? -0.003 : 0.003), now);
+                assertThat(now > 2 && estimator.estimate(now).isFull()).isFalse();
+            }
+        }
+    }
+
+    @Test
     void writesBeyondTheLimitAreMergedWithoutLosingBytes() {
         int writes = 3 * BacklogEstimator.MAX_WRITES;
         for (int i = 1; i <= writes; i++) {

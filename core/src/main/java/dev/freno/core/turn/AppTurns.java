@@ -84,9 +84,12 @@ public final class AppTurns {
         /** A longer turn often includes a pause of its worker. */
         private static final double MAX_CHUNK_TIME = 0.25;
 
-        /** Only the time after the reuse belongs to a single chunk. That time can be short by chance. */
+        /** The duration of shorter chunks is mostly that of their requests. */
+        private static final double MIN_CHUNK_TIME = 0.005;
+
+        /** Only the time after the reuse belongs to a single chunk. Returns 0 for an unknown run time, which is 0. */
         double estimateChunkTime(double runTime) {
-            return Math.min(Math.max(runTime - reuseTime, runTime / 4), MAX_CHUNK_TIME);
+            return runTime == 0 ? 0 : Math.clamp(runTime - reuseTime, MIN_CHUNK_TIME, MAX_CHUNK_TIME);
         }
     }
 }

@@ -269,8 +269,7 @@ public final class TurnLedger {
      * @param chunksBefore the {@link #possibleChunks} when the query was sent
      */
     public void recordActiveSessions(int sessions, int chunksBefore, double now) {
-        boolean isAtFloor =
-                appsInFlight.stream().allMatch(app -> app.running.size() <= 1 || app.timeout.isLenient(now));
+        boolean isAtFloor = appsInFlight.stream().allMatch(app -> app.running.size() <= 1);
         primary.recordSessions(Math.max(0, sessions - Math.max(chunksBefore, running)), running, isAtFloor, now);
     }
 

@@ -24,9 +24,6 @@ public final class AppTurns {
     /** The time that a replica needs for one turn. Other writes only add to a delay, so this is the lowest value. */
     double turnCost = Double.POSITIVE_INFINITY;
 
-    /** The count of allowed plain checks up to which the app has had a turn for each. */
-    long matchedChecks;
-
     double grantedAt = Double.NEGATIVE_INFINITY;
     double endedAt = Double.NEGATIVE_INFINITY;
     /** When a worker last asked or waited for a turn, or ended one. */
@@ -85,7 +82,7 @@ public final class AppTurns {
         private static final double MAX_CHUNK_TIME = 0.25;
 
         /** The duration of shorter chunks is mostly that of their requests. */
-        private static final double MIN_CHUNK_TIME = 0.005;
+        private static final double MIN_CHUNK_TIME = 0.002;
 
         /** Only the time after the reuse belongs to a single chunk. Returns 0 for an unknown run time, which is 0. */
         double estimateChunkTime(double runTime) {

@@ -109,7 +109,7 @@ public final class TurnLedger {
         appsInFlight.add(app);
         app.window.recordGrant(now);
         storeWindow.recordGrant(now);
-        plainWriters.recordGrant(app);
+
         app.grantedAt = now;
         grantedAt = now;
         return turn.reuseTime();
@@ -254,8 +254,8 @@ public final class TurnLedger {
     }
 
     /** Records that a check without a turn was allowed, whose client may now be writing. */
-    public void recordPlainWrite() {
-        plainWriters.recordAllowedCheck();
+    public void recordPlainWrite(double now) {
+        plainWriters.recordAllowedCheck(now);
     }
 
     /** Returns how many of the primary's active sessions may be running chunks. */

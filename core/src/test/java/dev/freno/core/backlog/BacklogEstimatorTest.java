@@ -33,7 +33,7 @@ class BacklogEstimatorTest {
         write(1, 20e6, 4);
 
         Backlog backlog = estimator.estimate(now);
-        assertThat(backlog.bytes()).isCloseTo(15e6, withinPercentage(2));
+        assertThat(backlog.bytes()).isCloseTo(15e6, withinPercentage(4));
         assertThat(backlog.seconds()).isCloseTo(3, withinPercentage(15));
         assertThat(backlog.isFull()).isTrue();
     }

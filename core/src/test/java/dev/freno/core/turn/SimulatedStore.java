@@ -151,7 +151,7 @@ final class SimulatedStore {
     boolean checkPlainly() {
         boolean isAllowed = isWithinThreshold() && !(paces && hasForesight && backlogFill >= 1);
         if (isAllowed) {
-            ledger.recordPlainWrite();
+            ledger.recordPlainWrite(time.clock());
         }
         return isAllowed;
     }

@@ -149,7 +149,7 @@ class TurnLedgerTest {
         ledger.requestRoom(app, 20.1);
         ledger.grantTurn(app, "next1", false, 20.1);
         ledger.grantTurn(app, "next2", false, 20.1);
-        ledger.recordPlainWrite();
+        ledger.recordPlainWrite(20.2);
         assertThat(ledger.requestRoom(app, 20.2)).isEqualTo(TurnLimit.REPLICA);
     }
 

@@ -192,7 +192,7 @@ public final class TurnQueue {
     private void grantTurns(StoreView store, int maxApps, List<Reply> replies) {
         if (hasPlainWrite) {
             hasPlainWrite = false;
-            ledger.recordPlainWrite(now);
+            ledger.recordPlainWrite(toSeconds(store.nowNanos));
         }
         App app = rotation.isEmpty() ? null : rotation.first();
         int finishedApps = 0;

@@ -57,6 +57,20 @@ class DiscoveryPostgresIT {
     }
 
     @Test
+    void backlogOfAStalledStandbyHoldsJobsLongBeforeItsLagDoes() {
+        try (PostgresCluster cluster = startCluster(1);
+                BacklogScenario scenario =
+                        BacklogScenario.ofPostgres(directory, cluster.primary(), cluster.standby(0))) {
+            scenario.awaitAllAllowed(() -> {});
+            cluster.standby(0).pauseReplay();
+            scenario.writeUntilJobsAreHeld(bytes -> cluster.primary()
+                    .execute("select pg_logical_emit_message(true, 'filler', repeat('x', " + bytes + "))"));
+            cluster.standby(0).resumeReplay();
+            scenario.awaitAllAllowed(() -> {});
+        }
+    }
+
+    @Test
     void missingStandbyIsForgottenAfterTheConfiguredTime() {
         try (PostgresCluster cluster = startCluster(2);
                 SeededNode node = SeededNode.startAlone(

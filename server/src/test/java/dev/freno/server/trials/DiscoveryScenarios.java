@@ -89,6 +89,25 @@ abstract class DiscoveryScenarios {
     }
 
     @Test
+    void backlogOfAStalledReplicaHoldsJobsLongBeforeItsLagDoes() {
+        first.execute(
+                "create table app.filler (content longblob)",
+                "create table app.beat (ts datetime(6), server_id int primary key)",
+                "grant select on app.beat to watcher");
+        Runnable heartbeat = () -> first.execute("replace into app.beat values (utc_timestamp(6), 1)");
+        set.insertOrder(first);
+        set.awaitCaughtUp(first, second, third);
+        try (BacklogScenario scenario = BacklogScenario.ofMySql(directory, first, second)) {
+            scenario.awaitAllAllowed(heartbeat);
+            second.execute("stop replica sql_thread");
+            scenario.writeUntilJobsAreHeld(bytes -> first.execute(
+                    "set binlog_format = row", "insert into app.filler values (repeat('x', " + bytes + "))"));
+            second.execute("start replica");
+            scenario.awaitAllAllowed(heartbeat);
+        }
+    }
+
+    @Test
     void firstStartAfterASwitchoverFindsTheNewPrimaryAndItsOtherReplica() {
         set.setReadOnly(first, true);
         promote(second);

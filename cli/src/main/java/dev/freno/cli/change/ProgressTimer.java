@@ -111,7 +111,7 @@ final class ProgressTimer implements AutoCloseable {
     /** Reports a long wait for a turn. That wait has no refusal which the progress line could show. */
     void warnOfMissingTurn(JobWaits waits, String app, String store) {
         scheduleRepeating(CHECK_WHILE_HELD, () -> {
-            if (tracker.status().refusal() == null
+            if (!tracker.wasRefusedWithin(NoTurnWarning.DELAY)
                     && waits.currentPermissionWait().compareTo(NoTurnWarning.DELAY) >= 0) {
                 view.printLineOnce(NoTurnWarning.formatLine(app, CheckFlags.displayName(store)));
             }

@@ -158,6 +158,11 @@ public final class RunTracker implements ThrottleListener {
         currentWait = new RefusedWait(answer, holdsOfCurrentWait(), clock.getAsLong());
     }
 
+    /** Whether a check of the current wait was refused within this time. A lasting refusal repeats every few seconds. */
+    public synchronized boolean wasRefusedWithin(Duration time) {
+        return currentWait != null && clock.getAsLong() - currentWait.untilMillis() < time.toMillis();
+    }
+
     @Override
     public void failed(Answer answer) {
         refused(answer);

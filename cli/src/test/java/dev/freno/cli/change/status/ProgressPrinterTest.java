@@ -552,4 +552,14 @@ class ProgressPrinterTest {
         assertThat(new ChangeResult(tracker.status(), null, null, null, 0).toJson())
                 .contains("\"Finished\":true", "\"RemainingRows\":null");
     }
+
+    /** Regression: after a single refusal, a job never reported that it got no turn. */
+    @Test
+    void refusalThatDoesNotRepeatIsNoLongerRecent() {
+        tracker.refused(answer("db3:3306", "lag"));
+        now += 29_000;
+        assertThat(tracker.wasRefusedWithin(Duration.ofSeconds(30))).isTrue();
+        now += 1_000;
+        assertThat(tracker.wasRefusedWithin(Duration.ofSeconds(30))).isFalse();
+    }
 }

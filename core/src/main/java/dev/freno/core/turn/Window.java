@@ -63,7 +63,7 @@ final class Window {
      */
     boolean hasRoom(int inFlight, double chunkTime, double now) {
         double weight = provenChunkTime == 0 ? 1 : Math.max(1, chunkTime / (CHUNK_TOLERANCE * provenChunkTime));
-        return weight * inFlight < Math.round(size) && pacer.isGrantDue(now);
+        return weight * inFlight < Math.round(size) && (inFlight == 0 || pacer.isGrantDue(now));
     }
 
     void recordGrant(double now) {

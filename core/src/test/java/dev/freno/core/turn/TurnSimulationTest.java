@@ -331,6 +331,15 @@ class TurnSimulationTest {
     }
 
     @Test
+    void slowFirstChunkDoesNotSpaceOutTheQuickOnes() {
+        assertLagAndSpeed(1, 0.9, store -> {
+            store.addApp(1, 0.05).chunkFactor = time -> time < 1 ? 160 : 1;
+            store.slowness = _ -> 0;
+            store.chunkJitter = 0.01;
+        });
+    }
+
+    @Test
     void hundredsOfAppsShareTheWindowOfTheStore() {
         assertLagAndSpeed(1, 0.9, store -> IntStream.range(0, 200).forEach(_ -> store.addApp(1, 0.02)));
     }

@@ -20,7 +20,7 @@ public final class AppTurns {
     double unappliedChunkTime;
 
     Window window = new Window();
-    final TurnTimeout timeout = new TurnTimeout();
+    TurnTimeout timeout = new TurnTimeout();
     /** The time that a replica needs for one turn. Other writes only add to a delay, so this is the lowest value. */
     double turnCost = Double.POSITIVE_INFINITY;
 
@@ -69,7 +69,10 @@ public final class AppTurns {
     void reset(double now) {
         window = new Window();
         turnCost = Double.POSITIVE_INFINITY;
-        timeout.prepareForNextJob();
+        // That workers never end their turns is remembered, because learning it again takes seconds.
+        if (timeout.meanRunTime() > 0) {
+            timeout = new TurnTimeout();
+        }
         resetAt = now;
     }
 

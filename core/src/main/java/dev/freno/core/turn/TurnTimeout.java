@@ -67,15 +67,7 @@ final class TurnTimeout {
         }
     }
 
-    /** Forgets short turns, whose timeout would end the longer turns of the app's next job too early. */
-    void prepareForNextJob() {
-        if (meanRunTime > 0) {
-            meanRunTime = meanRunTime < PATIENCE ? 0 : meanRunTime;
-            reportsEnds &= meanRunTime > 0;
-            hasOvershot = false;
-            lenientUntil = Double.NEGATIVE_INFINITY;
-        }
-    }
+    
 
     /** The lenience does not end for workers that never end a turn, as with a new process for each chunk. */
     boolean isLenient(double now) {

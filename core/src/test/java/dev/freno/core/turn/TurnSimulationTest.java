@@ -340,6 +340,21 @@ class TurnSimulationTest {
     }
 
     @Test
+    void secondRunOfAJobWithLongBlocksStartsAsFastAsTheFirst() {
+        assertLagAndSpeed(1, 0.75, store -> {
+            SimulatedApp first = store.addApp(1, 8);
+            first.gate = Gate.BLOCK;
+            first.end = 5;
+            SimulatedApp second = store.addApp(32, 8);
+            second.gate = Gate.BLOCK;
+            second.turns = first.turns;
+            second.start = 30;
+            store.seconds = 75;
+            store.slowness = _ -> 0;
+        });
+    }
+
+    @Test
     void hundredsOfAppsShareTheWindowOfTheStore() {
         assertLagAndSpeed(1, 0.9, store -> IntStream.range(0, 200).forEach(_ -> store.addApp(1, 0.02)));
     }

@@ -121,7 +121,7 @@ final class Window {
         // The effect of further long turns shows only when they write, so their window grows more slowly.
         double growth = applied.turns
                 * (mode == Mode.HOLDING && !applied.hasCaughtUp() ? GROWTH_WHILE_HOLDING : 1)
-                * Math.min(1, targetDelay / applied.runTime);
+                * Math.min(1, (mode == Mode.HOLDING ? 1 : MAX_GROWTH) * targetDelay / applied.runTime);
         return Math.clamp(wanted, size, Math.min(size + growth, useLimit));
     }
 }

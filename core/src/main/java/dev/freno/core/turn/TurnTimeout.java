@@ -4,8 +4,8 @@ package dev.freno.core.turn;
  * Guesses when the turn of a silent worker is over. The worker may still run its chunk, or be an idle thread of a pool.
  *
  * <p>A guess must not stop a job. If an app has stood still for silent workers, the guess becomes <em>lenient</em> for
- * ten times as long: silent turns end soon, and the primary does not limit them. So wrong guesses cost a job about a
- * tenth of its time at most, whatever its habits are.
+ * twenty times as long: silent turns end soon, and the primary does not limit them. So wrong guesses cost a job only a
+ * small share of its time, whatever its habits are.
  */
 final class TurnTimeout {
     /** A turn times out after this multiple of the mean run time. */
@@ -17,7 +17,7 @@ final class TurnTimeout {
     /** The longest standstill for workers that do not report the ends of their turns, and the shortest for the others. */
     private static final double PATIENCE = 1.25;
 
-    private static final double LENIENCE_PER_STANDSTILL = 10;
+    private static final double LENIENCE_PER_STANDSTILL = 20;
 
     /** The weight of the latest turn in the mean run time. */
     private static final double GAIN = 0.1;
@@ -66,8 +66,6 @@ final class TurnTimeout {
             hasOvershot = true;
         }
     }
-
-    
 
     /** The lenience does not end for workers that never end a turn, as with a new process for each chunk. */
     boolean isLenient(double now) {

@@ -1054,7 +1054,7 @@ components:
           enum: [NONE, REPLICA, PRIMARY, PRIORITY, RULE, STORE]
           description: What has kept a worker from a turn within the last second. `PRIORITY` stands for apps of higher priority, `RULE` for a throttle or pause, and `STORE` for a store that refuses writes
     WaitCause:
-      enum: [THROTTLE, PAUSE, LAG, METRIC, NO_VALUE, READ_ONLY, RECOVERING, SHARE_DOMAIN, NO_SUCH_STORE, NO_LEADER, PRIORITY, TURN_REPLICA, TURN_PRIMARY, TURN_PRIORITY]
+      enum: [THROTTLE, PAUSE, LAG, METRIC, NO_VALUE, READ_ONLY, RECOVERING, SHARE_DOMAIN, NO_SUCH_STORE, NO_LEADER, PRIORITY, TURN_REPLICA, TURN_PRIMARY, TURN_PRIORITY, BACKLOG]
     AppWait:
       type: object
       required: [App, Store, Cause, Text, Millis, First, Last]
@@ -1366,7 +1366,7 @@ components:
                 items:
                   type: object
                   required: [Store, Allowed, RefusedByRule, RefusedByStore]
-                  properties: {Store: {type: string}, Allowed: {type: integer}, RefusedByRule: {type: integer}, RefusedByStore: {type: integer}, Work: {$ref: '#/components/schemas/AppAtWork'}}
+                  properties: {Store: {type: string}, Allowed: {type: integer}, RefusedByRule: {type: integer}, RefusedByStore: {type: integer}, Paced: {type: integer, description: Checks a minute that `Foresight` has refused; absent if there are none}, Work: {$ref: '#/components/schemas/AppAtWork'}}
         Rules: {type: array, items: {$ref: '#/components/schemas/RuleNow'}}
         Hidden:
           type: array

@@ -2,9 +2,11 @@ package dev.freno.server.counters;
 
 import dev.freno.core.check.CheckReason;
 
-/** The coarse result of a check: allowed, refused by a rule, or refused because of the store. */
+/** The coarse result of a check: allowed, paced, refused by a rule, or refused because of the store. */
 public enum CheckResultCategory {
     ALLOWED,
+    /** {@code Foresight} has refused the check to keep a healthy store healthy. */
+    PACED,
     /** The check was refused because the app is throttled or no app was named, regardless of the store's state. */
     REFUSED_BY_RULE,
     /** The check was refused because the store is unhealthy, or its state is unknown. */
@@ -13,9 +15,9 @@ public enum CheckResultCategory {
     public static CheckResultCategory of(CheckReason reason) {
         return switch (reason) {
             case OK, EXEMPT -> ALLOWED;
+            case THRESHOLD_AHEAD -> PACED;
             case APP_DENIED, NO_APP -> REFUSED_BY_RULE;
             case THRESHOLD_EXCEEDED,
-                    THRESHOLD_AHEAD,
                     READ_ONLY,
                     RECOVERING,
                     LOW_PRIORITY,

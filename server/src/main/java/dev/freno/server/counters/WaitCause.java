@@ -31,7 +31,9 @@ public record WaitCause(Kind kind, String subject, String detail, String unit) {
         PRIORITY,
         TURN_REPLICA,
         TURN_PRIMARY,
-        TURN_PRIORITY;
+        TURN_PRIORITY,
+        /** {@code Foresight} paces plain checks. */
+        BACKLOG;
 
         /** Returns whether the app keeps working at the pace of the databases. Any other cause can stop the app. */
         public boolean isPacing() {
@@ -39,7 +41,7 @@ public record WaitCause(Kind kind, String subject, String detail, String unit) {
         }
 
         public boolean isPacingByReplica() {
-            return this == TURN_REPLICA;
+            return this == TURN_REPLICA || this == BACKLOG;
         }
 
         public boolean isRule() {
@@ -61,8 +63,8 @@ public record WaitCause(Kind kind, String subject, String detail, String unit) {
             CheckReason reason, @Nullable MetricCheckResult finding, @Nullable StoreSpec store) {
         String host = finding == null ? "" : Objects.toString(finding.host(), "");
         return switch (reason) {
-            case THRESHOLD_EXCEEDED, THRESHOLD_AHEAD ->
-                finding == null ? of(Kind.METRIC) : ofMetric(host, finding.metric(), store);
+            case THRESHOLD_AHEAD -> new WaitCause(Kind.BACKLOG, host, "", "");
+            case THRESHOLD_EXCEEDED -> finding == null ? of(Kind.METRIC) : ofMetric(host, finding.metric(), store);
             case NOT_COLLECTED_YET, NO_HOSTS -> of(Kind.NO_VALUE);
             case STALE, PROBE_FAILED -> new WaitCause(Kind.NO_VALUE, host, "", "");
             case READ_ONLY -> new WaitCause(Kind.READ_ONLY, host, "", "");
@@ -106,6 +108,7 @@ public record WaitCause(Kind kind, String subject, String detail, String unit) {
             case TURN_REPLICA -> "turns, paced by a replica";
             case TURN_PRIMARY -> "turns, paced by the primary";
             case TURN_PRIORITY -> "turns of higher priority";
+            case BACKLOG -> "the backlog of " + server;
         };
     }
 }

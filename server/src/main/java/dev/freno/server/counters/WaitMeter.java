@@ -11,6 +11,7 @@ import dev.freno.server.counters.WaitCauseFinder.Obstacle;
 import dev.freno.server.responses.AppAtWork;
 import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.turn.ReplicaProgress;
 import dev.freno.server.stores.turn.TurnStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long each app waits, and for what. Like a profiler, the meter takes samples on a thread of its own, so a
@@ -114,7 +116,7 @@ public final class WaitMeter {
         openChecks.forEach((open, count) -> {
             CheckRequest check = open.request();
             LiveStore store = causes.checker().findStore(check);
-            Obstacle obstacle = store == null ? null : causes.findForCheck(check, store.key(), now);
+            Obstacle obstacle = store == null ? null : findObstacle(open, store, now);
             if (store != null && obstacle != null) {
                 Observation seen = observationOf.apply(checks.admitPair(check.app(), store.key()));
                 seen.heldChecks += count;
@@ -130,6 +132,14 @@ public final class WaitMeter {
             }
         }
         return observations;
+    }
+
+    /** Foresight does not refuse a request for a turn, unless the store gives no turns and treats it as a plain check. */
+    private @Nullable Obstacle findObstacle(OpenCheck open, LiveStore store, Moment now) {
+        boolean takesTurn = open.asksForTurn()
+                && causes.checker().replicaProgress(store, now) != ReplicaProgress.Unmeasured.NO_TURNS;
+        CheckRequest check = takesTurn ? open.request().withOrigin(CheckRequest.CheckOrigin.WORKER) : open.request();
+        return causes.findForCheck(check, store.key(), now);
     }
 
     private void addToTotal(Wait wait) {
@@ -172,7 +182,7 @@ public final class WaitMeter {
         openChecks.forEach((open, count) -> {
             boolean isOfStore =
                     open.asksForTurn() && store.equals(causes.checker().findStore(open.request()));
-            Obstacle obstacle = isOfStore ? causes.findForCheck(open.request(), store.key(), now) : null;
+            Obstacle obstacle = isOfStore ? findObstacle(open, store, now) : null;
             if (obstacle != null) {
                 held.add(new AppWorkers(
                         open.request().app(),

@@ -2,6 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
@@ -15,6 +16,7 @@ import dev.freno.server.stores.turn.TurnStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The store {@code mysql/main1} of a {@link TestNode}. Its replica applies turns only when the test records a lag. */
@@ -53,6 +55,11 @@ final class StoreWithTurns {
         var reading = new MetricReading.Value(seconds, node.moments.now().nanos(), mayJump, null);
         store.recordReading(TestStores.HOST, 0, reading, node.moments.now());
         node.moments.advance(Duration.ofMillis(1));
+    }
+
+    /** Publishes a backlog of 1.2 MB and 0.6 s. From a fill of 1, jobs wait. */
+    void recordBacklog(double fill) {
+        store.setBacklogs(Map.of("lag", List.of(new Backlog(TestStores.HOST, 1.2e6, 0.6, 0.6, fill))));
     }
 
     /** Takes and ends turns until a further turn must wait for the replica. */

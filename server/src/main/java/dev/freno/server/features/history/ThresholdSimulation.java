@@ -13,11 +13,6 @@ import org.jspecify.annotations.Nullable;
  * thread, which passes the time steps in order.
  */
 public final class ThresholdSimulation {
-    /**
-     * When the history is replayed with another threshold, a predicted growth of the lag below this fraction of the
-     * threshold is ignored as a rounding error.
-     */
-    private static final double LEAST_GROWTH = 0.01;
 
     private final MetricSpec metric;
     private final double threshold;
@@ -124,7 +119,7 @@ public final class ThresholdSimulation {
         }
         boolean isHigh = equalsSimulatedThreshold(latestThreshold)
                 ? isThresholdExceeded(finding.reason())
-                : exceedsSimulatedThreshold(finding);
+                : finding.value() > threshold;
         MetricCheckResult other = store.worstMetricState(step, metric.name());
         boolean isHighElsewhere = other != null && isThresholdExceeded(other.reason());
         boolean refused = !metric.watchOnly()
@@ -157,16 +152,6 @@ public final class ThresholdSimulation {
 
     private static boolean isThresholdExceeded(CheckReason reason) {
         return reason == CheckReason.THRESHOLD_EXCEEDED || reason == CheckReason.THRESHOLD_AHEAD;
-    }
-
-    private boolean exceedsSimulatedThreshold(MetricCheckResult finding) {
-        if (finding.value() > threshold) {
-            return true;
-        }
-        double growth = finding.load() - (finding.value() == 0 ? 0 : finding.value() / finding.threshold());
-        return (metric.foresight() || finding.reason() == CheckReason.THRESHOLD_AHEAD)
-                && growth > LEAST_GROWTH
-                && finding.value() / threshold + growth > 1;
     }
 
     /**

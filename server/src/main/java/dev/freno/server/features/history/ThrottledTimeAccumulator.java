@@ -118,7 +118,7 @@ public final class ThrottledTimeAccumulator {
             CheckReason reason = simulatedCheckResult(counted.getKey(), effect);
             if (CheckResultCategory.of(reason) == CheckResultCategory.ALLOWED) {
                 allowed += count;
-            } else if (count > 0) {
+            } else if (count > 0 && CheckResultCategory.of(reason) != CheckResultCategory.PACED) {
                 refused += count;
                 refusals.merge(reason, count, Long::sum);
             }

@@ -60,6 +60,7 @@ final class RecentCheckStatistics {
         private final long[] allowed = new long[STEPS];
         private final long[] byRule = new long[STEPS];
         private final long[] byStore = new long[STEPS];
+        private final long[] paced = new long[STEPS];
         private int idleSteps;
 
         /**
@@ -86,7 +87,7 @@ final class RecentCheckStatistics {
         }
 
         private long sum(int from, int to) {
-            return sum(allowed, from, to) + sum(byRule, from, to) + sum(byStore, from, to);
+            return sum(allowed, from, to) + sum(byRule, from, to) + sum(byStore, from, to) + sum(paced, from, to);
         }
 
         private long recentRefusalCount() {
@@ -94,7 +95,7 @@ final class RecentCheckStatistics {
         }
 
         /**
-         * Returns an app's checks per minute: allowed, refused by a rule, and refused because of the store's state. The
+         * Returns an app's checks per minute: allowed, refused by a rule, refused by the store, and paced. The
          * total is that of the last minute, but the proportions are those of the newest checks, so that the web page
          * shows at once when a store starts to refuse writes.
          */
@@ -108,7 +109,8 @@ final class RecentCheckStatistics {
             return new long[] {
                 Math.round(sum(allowed, from, to) * scale),
                 Math.round(sum(byRule, from, to) * scale),
-                waiting + Math.round(sum(byStore, from, to) * scale)
+                waiting + Math.round(sum(byStore, from, to) * scale),
+                Math.round(sum(paced, from, to) * scale)
             };
         }
     }
@@ -128,6 +130,7 @@ final class RecentCheckStatistics {
             long[] steps =
                     switch (CheckResultCategory.of(reason)) {
                         case ALLOWED -> tally.allowed;
+                        case PACED -> tally.paced;
                         case REFUSED_BY_RULE -> tally.byRule;
                         case REFUSED_BY_STORE -> tally.byStore;
                     };
@@ -177,7 +180,7 @@ final class RecentCheckStatistics {
                 tally.idleSteps++;
                 tally.deniedSteps = Math.min(tally.deniedSteps + 1, THROTTLED_STEPS);
                 tally.refusedSteps = Math.min(tally.refusedSteps + 1, THROTTLED_STEPS);
-                for (long[] steps : List.of(tally.allowed, tally.byRule, tally.byStore)) {
+                for (long[] steps : List.of(tally.allowed, tally.byRule, tally.byStore, tally.paced)) {
                     System.arraycopy(steps, 0, steps, 1, STEPS - 1);
                     steps[0] = 0;
                 }
@@ -210,7 +213,8 @@ final class RecentCheckStatistics {
                             .put("Store", store.toString())
                             .put("Allowed", counts[0])
                             .put("RefusedByRule", counts[1])
-                            .put("RefusedByStore", counts[2]);
+                            .put("RefusedByStore", counts[2])
+                            .putIfNotNull("Paced", counts[3] == 0 ? null : Long.valueOf(counts[3]));
                     AppAtWork work = checkCountsFor(app, store).work;
                     if (work != null) {
                         json.putRecord(AppAtWork.FIELD, work);

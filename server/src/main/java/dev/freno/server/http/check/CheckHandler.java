@@ -76,7 +76,7 @@ public final class CheckHandler {
         }
         context.client().suspendIdleTimeout();
         WaitMeter waits = node.counters().waitMeter();
-        boolean asksForTurn = options.worker() != null && !check.isRead();
+        boolean asksForTurn = options.worker() == null ? checker.delaysPlainCheck(check) : !check.isRead();
         waits.openCheck(check, asksForTurn);
         return answerCheck(check, options, checker.newConstantRandomGenerator(), untilNanos, false, context)
                 .onComplete(done -> {

@@ -146,7 +146,9 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                         "Wait, or find out which transaction or lock delays the server. If jobs can do without that server,"
                                 + " leave it out with `freno skip-host`.");
             case THRESHOLD_AHEAD ->
-                new RefusalCauseAndRemedy("The lag grows so fast that it is about to pass the threshold.", "Wait.");
+                new RefusalCauseAndRemedy(
+                        "More writes now would drive the lag above the threshold.",
+                        "Nothing: this is normal pacing, and the job continues by itself.");
             case READ_ONLY ->
                 new RefusalCauseAndRemedy(
                         "The primary accepts no writes, for example during a switchover.",

@@ -160,4 +160,13 @@ class SummaryTest {
 
         assertThat(text()).endsWith(" Held: report for 10 s. Paced: archiver.");
     }
+
+    @Test
+    void refusalsByTheBacklogHoldNoApp() {
+        recordHealthyValues(0, 1);
+        store.addDataPoint(0, "gh-ost", CheckReason.THRESHOLD_AHEAD, 50);
+        store.waits().addWait(0, "gh-ost", WaitCause.ofRefusal(CheckReason.THRESHOLD_AHEAD, null, null), 5_000, 0);
+
+        assertThat(text()).endsWith(" No app was held. Paced: gh-ost.");
+    }
 }

@@ -64,7 +64,7 @@ export default function apps(state, { name }) {
     element.drawn = told
     const add = key => told.times.map((_, i) => stores.reduce((sum, store) => sum + store[key][i], 0))
     // An app that has only given way to apps of higher priority gets no red bars.
-    const hasOnlyGivenWay = stores.every(store => Object.keys(store.reasons).every(reason => /^(OK|EXEMPT|APP_DENIED|LOW_PRIORITY)$/i.test(reason)))
+    const hasOnlyGivenWay = stores.every(store => Object.keys(store.reasons).every(reason => /^(OK|EXEMPT|APP_DENIED|LOW_PRIORITY|THRESHOLD_AHEAD)$/i.test(reason)))
     bars(chart, { allowed: add('allowed'), refusedByRule: add('refusedByRule'), refusedByStore: add('refusedByStore').map(count => hasOnlyGivenWay ? 0 : count) })
   }
   // For how long all were held comes with one answer.
@@ -92,7 +92,7 @@ export default function apps(state, { name }) {
     if (name) list(own, rulesOf(state, name, state.apps.find(app => app.name === name)?.now), rule => `${rule.store} ${rule.ratio == null}`, () => h('li'), (row, rule) => say(row, line(rule, name)))
     say(said, !found.length && (name ? `${name} does not ask now.` : find ? `No app matches “${find}”.` : 'No app has asked yet.'))
     list(rows, found, label, make, (element, row) => {
-      const [what, , why] = element.children, asked = sum(row, one => one.allowed) + held(row), rules = name ? [] : rulesOf(state, row.app, row.now)
+      const [what, , why] = element.children, asked = sum(row, one => one.allowed + (one.paced ?? 0)) + held(row), rules = name ? [] : rulesOf(state, row.app, row.now)
       const work = row.now.filter(one => one.work).map(describeWork)
       element.row = row
       say(what, h('a', { href: row.store ? words.toStore(row.store) : words.toApp(row.app), 'data-move': true }, label(row)),

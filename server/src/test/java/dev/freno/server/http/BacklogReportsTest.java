@@ -1,0 +1,61 @@
+package dev.freno.server.http;
+
+import static dev.freno.server.http.StoreWithTurns.CHECK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricUnitKind;
+import dev.freno.core.store.TurnSettings;
+import dev.freno.server.OpenApiDocument;
+import dev.freno.server.counters.WaitMeter;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the reports about a store with {@code Foresight}, whose jobs are paced by the backlog. */
+@Tag("all-features")
+class BacklogReportsTest {
+    private static final String EXPLAIN = "/explain/purge/mysql/main1";
+
+    private final TestNode node = new TestNode();
+    private final StoreWithTurns store = new StoreWithTurns(node, TurnSettings.Mode.ON,
+            new MetricSpec("lag", StoreWithTurns.THRESHOLD, StoreWithTurns.FRESHNESS_NANOS, MetricUnitKind.AGE, true));
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private void sampleWaits() {
+        node.moments.advance(WaitMeter.INTERVAL);
+        node.counters.waitMeter().takeSample(node.moments.now());
+    }
+
+    private String getValidBody(String route, String target) throws IOException {
+        String body = node.get(target).body();
+        assertThat(new OpenApiDocument(node.get(OpenApiDocument.PATH).body()).findSchemaViolations(route, "get", 200, body)).isEmpty();
+        return body;
+    }
+
+    @Test
+    void refusalByTheBacklogIsPacingOnAHealthyStore() throws IOException {
+        store.recordBacklog(1);
+        assertThat(node.get(CHECK).status()).isEqualTo(429);
+        sampleWaits();
+
+        assertThat(getValidBody("/now", "/now")).contains("\"RefusedByStore\":0,\"Paced\":", "\"SlowedBy\":\"the backlog of " + TestStores.HOST)
+                .doesNotContain("THRESHOLD_AHEAD", "\"Waiting\":[\"purge\"]");
+        assertThat(node.get("/metrics").body()).contains("freno_store_refuses{reason=\"OK\",store=\"mysql/main1\"} 0.0", "cause=\"BACKLOG\"");
+    }
+
+    @Test
+    void workerThatWaitsForTheBacklogIsPacedByAReplica() throws IOException {
+        store.useUpTurns();
+        store.recordBacklog(1);
+        var _ = node.requestAsync("GET", CHECK + "?worker=w1&wait=30s");
+        store.awaitWaitingWorkers(1);
+
+        assertThat(node.get(EXPLAIN).body()).contains("\"Waiting\":1,\"Limit\":\"REPLICA\"");
+    }
+}

@@ -1039,6 +1039,7 @@ components:
           description: The steps of the decision, in order
           items: {type: object, required: [Step, Text], properties: {Step: {type: string}, Text: {type: string}}}
         WhyNoTurns: {type: string, description: 'Why the store gives no turns, in sentences'}
+        Backlog: {type: string, description: 'The longest backlog of the replicas, or why it is not measured, in sentences'}
         Turns:
           type: array
           items: {$ref: '#/components/schemas/AppWorkers'}
@@ -1433,6 +1434,7 @@ components:
           type: [string, 'null']
           description: The problem of `Host`, as a phrase that follows its name, or the problem of the whole store
         Hint: {type: [string, 'null'], description: 'Advice or a warning for operators, even if no job has to wait'}
+        Backlog: {type: string, description: 'The longest backlog, such as `db2:3306 needs 0.6 s for 1.2 MB`; absent if there is none'}
         Waiting:
           type: array
           items: {type: string}

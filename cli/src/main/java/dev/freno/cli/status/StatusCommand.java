@@ -114,7 +114,10 @@ public final class StatusCommand extends AnswerPrintingCommand {
         out.println();
         table.printWithin(WindowSize.currentColumns(), out);
         for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
-            String hint = DisplayFormat.nullToEmpty(store.status().hint());
+            if (store.status().backlog() != null) {
+ printSentence("Backlog of " + store.name() + ": " + store.status().backlog(), out);
+ }
+ String hint = DisplayFormat.nullToEmpty(store.status().hint());
             if (!hint.isEmpty()) {
                 printSentence(store.name() + ": " + hint, out);
             }

@@ -6,14 +6,17 @@ import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.responses.ExplainCheckResponse;
 import java.io.PrintWriter;
 
-/** Prints the workers that take turns on a store, or why the store gives no turns. */
+/** Prints a store's backlog, and the workers that take turns there, or why the store gives no turns. */
 final class TurnsPrinter {
     private static final int COLUMNS = 80;
 
     private TurnsPrinter() {}
 
-    /** Prints nothing if no app takes turns at present, or if the node is older than 1.6. */
+    /** Prints nothing for an idle store, or if the node is older than 1.6. */
     static void printTurns(ExplainCheckResponse explanation, PrintWriter out) {
+        if (explanation.backlog() != null) {
+            WordWrap.wrap(explanation.backlog(), COLUMNS).lines().forEach(out::println);
+        }
         if (explanation.whyNoTurns() != null) {
             WordWrap.wrap(explanation.whyNoTurns(), COLUMNS).lines().forEach(out::println);
         }

@@ -305,7 +305,19 @@ public final class EventText {
 
     /** Returns a text such as "db2:3306 needs 0.6 s for 1.2 MB". */
     public static String describeBacklog(Backlog backlog) {
-        return backlog.host() + " needs " + formatNumber(backlog.seconds()) + " s for "
-                + formatWithUnit(backlog.bytes(), "B");
+        String seconds = String.format(Locale.ROOT, backlog.seconds() < 0.1 ? "%.2f s" : "%.1f s", backlog.seconds());
+        String size = backlog.bytes() < 1e6
+                ? (long) Math.ceil(backlog.bytes() / 1e3) + " kB"
+                : String.format(Locale.ROOT, "%.1f MB", backlog.bytes() / 1e6);
+        return backlog.host() + " needs " + seconds + " for " + size;
+    }
+
+    /** Describes the first of a store's backlogs, which is the longest. Returns null if no replica lacks a write. */
+    public static @Nullable String describeLongestBacklog(List<Backlog> backlogs) {
+        return backlogs.stream()
+                .filter(backlog -> backlog.bytes() > 0)
+                .findFirst()
+                .map(EventText::describeBacklog)
+                .orElse(null);
     }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param advice what an operator can do about a refusal; null if there is no advice
  * @param turns the apps that take turns on the store
  * @param whyNoTurns why the store gives no turns, in sentences; null if no such reason is known
+ * @param backlog the longest backlog of the replicas, or why there is none, in sentences; null if no replica lacks a write
  */
 public record ExplainCheckResponse(
         int statusCode,
@@ -23,7 +24,8 @@ public record ExplainCheckResponse(
         @Nullable String advice,
         List<DecisionStep> steps,
         List<AppWorkers> turns,
-        @Nullable String whyNoTurns)
+        @Nullable String whyNoTurns,
+        @Nullable String backlog)
         implements JsonWritable {
     /** One step in the decision of a check, with a one-word name such as "rules" and an explanation in sentences. */
     public record DecisionStep(String name, String text) implements JsonWritable {
@@ -45,7 +47,8 @@ public record ExplainCheckResponse(
                 json.getStringOrNull("Advice"),
                 json.mapObjectArray("Steps", DecisionStep::fromJson),
                 AppWorkers.readList(json),
-                json.getStringOrNull("WhyNoTurns"));
+                json.getStringOrNull("WhyNoTurns"),
+                json.getStringOrNull("Backlog"));
     }
 
     @Override
@@ -55,7 +58,8 @@ public record ExplainCheckResponse(
                 .put("Text", text)
                 .putIfNotNull("Advice", advice)
                 .putRecords("Steps", steps)
-                .putIfNotNull("WhyNoTurns", whyNoTurns);
+                .putIfNotNull("WhyNoTurns", whyNoTurns)
+                .putIfNotNull("Backlog", backlog);
         AppWorkers.writeListUnlessEmpty(json, turns);
     }
 }

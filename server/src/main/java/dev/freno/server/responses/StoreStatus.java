@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param load the value as a multiple of the threshold; null if there is no value
  * @param failure the problem of that server as a phrase that follows its name, or the problem of the whole store
  * @param hint advice or a warning for operators, without a final full stop; null if there is none
+ * @param backlog the longest backlog of the replicas in words; null if there is none, or if it is not measured
  * @param waitingApps the apps that the store currently refuses, the one with the most refused checks first
  * @param throttledApps the apps that a throttle refuses on this store
  * @param appsWithoutTurn the apps whose workers have waited for ten seconds without getting a single turn
@@ -40,6 +41,7 @@ public record StoreStatus(
         @Nullable Double load,
         @Nullable String failure,
         @Nullable String hint,
+        @Nullable String backlog,
         List<String> waitingApps,
         List<String> throttledApps,
         List<String> appsWithoutTurn,
@@ -135,6 +137,7 @@ public record StoreStatus(
                 json.getNumber("Load"),
                 json.getStringOrNull("Failure"),
                 json.getStringOrNull("Hint"),
+                json.getStringOrNull("Backlog"),
                 json.getStrings("Waiting"),
                 json.getStrings("Held"),
                 json.getStrings("WithoutTurn"),
@@ -163,6 +166,7 @@ public record StoreStatus(
                 .put("Load", load)
                 .put("Failure", failure)
                 .put("Hint", hint)
+                .putIfNotNull("Backlog", backlog)
                 .put("Waiting", waitingApps)
                 .put("Held", throttledApps)
                 .putIfNotNull("WithoutTurn", appsWithoutTurn.isEmpty() ? null : appsWithoutTurn);

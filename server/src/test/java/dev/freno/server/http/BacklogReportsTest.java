@@ -19,7 +19,9 @@ class BacklogReportsTest {
     private static final String EXPLAIN = "/explain/purge/mysql/main1";
 
     private final TestNode node = new TestNode();
-    private final StoreWithTurns store = new StoreWithTurns(node, TurnSettings.Mode.ON,
+    private final StoreWithTurns store = new StoreWithTurns(
+            node,
+            TurnSettings.Mode.ON,
             new MetricSpec("lag", StoreWithTurns.THRESHOLD, StoreWithTurns.FRESHNESS_NANOS, MetricUnitKind.AGE, true));
 
     @AfterEach
@@ -34,7 +36,9 @@ class BacklogReportsTest {
 
     private String getValidBody(String route, String target) throws IOException {
         String body = node.get(target).body();
-        assertThat(new OpenApiDocument(node.get(OpenApiDocument.PATH).body()).findSchemaViolations(route, "get", 200, body)).isEmpty();
+        assertThat(new OpenApiDocument(node.get(OpenApiDocument.PATH).body())
+                        .findSchemaViolations(route, "get", 200, body))
+                .isEmpty();
         return body;
     }
 
@@ -44,9 +48,11 @@ class BacklogReportsTest {
         assertThat(node.get(CHECK).status()).isEqualTo(429);
         sampleWaits();
 
-        assertThat(getValidBody("/now", "/now")).contains("\"RefusedByStore\":0,\"Paced\":", "\"SlowedBy\":\"the backlog of " + TestStores.HOST)
+        assertThat(getValidBody("/now", "/now"))
+                .contains("\"RefusedByStore\":0,\"Paced\":", "\"SlowedBy\":\"the backlog of " + TestStores.HOST)
                 .doesNotContain("THRESHOLD_AHEAD", "\"Waiting\":[\"purge\"]");
-        assertThat(node.get("/metrics").body()).contains("freno_store_refuses{reason=\"OK\",store=\"mysql/main1\"} 0.0", "cause=\"BACKLOG\"");
+        assertThat(node.get("/metrics").body())
+                .contains("freno_store_refuses{reason=\"OK\",store=\"mysql/main1\"} 0.0", "cause=\"BACKLOG\"");
     }
 
     @Test
@@ -57,5 +63,31 @@ class BacklogReportsTest {
         store.awaitWaitingWorkers(1);
 
         assertThat(node.get(EXPLAIN).body()).contains("\"Waiting\":1,\"Limit\":\"REPLICA\"");
+    }
+
+    @Test
+    void reportsShowTheBacklogAndTheWindow() throws IOException {
+        String words = TestStores.HOST + " needs 0.6 s for 1.2 MB";
+        node.get(CHECK + "?worker=w1");
+        for (double fill : new double[] {0.5, 1}) {
+            store.recordBacklog(fill);
+            assertThat(getValidBody("/explain/:app/:storeType/:storeName", EXPLAIN))
+                    .containsOnlyOnce(words);
+        }
+
+        assertThat(getValidBody("/now", "/now")).contains("\"Backlog\":\"" + words);
+        assertThat(node.get("/metrics").body())
+                .contains(
+                        "freno_store_backlog_seconds{metric=\"lag\",store=\"mysql/main1\"} 0.6",
+                        "freno_store_backlog_bytes{metric=\"lag\",store=\"mysql/main1\"} 1200000.0",
+                        "freno_turn_window{app=\"purge\"",
+                        "freno_turn_target_seconds{app=\"purge\"");
+    }
+
+    @Test
+    void explainNamesAStoreWithoutByteCounts() throws IOException {
+        store.loseByteCounts();
+
+        assertThat(node.get(EXPLAIN).body()).contains("freno has no byte counts of main1");
     }
 }

@@ -62,6 +62,10 @@ final class StoreWithTurns {
         store.setBacklogs(Map.of("lag", List.of(new Backlog(TestStores.HOST, 1.2e6, 0.6, 0.6, fill))));
     }
 
+    void loseByteCounts() {
+        store.setLacksByteCounts(true);
+    }
+
     /** Takes and ends turns until a further turn must wait for the replica. */
     void useUpTurns() throws IOException {
         useUpTurns(CHECK);

@@ -51,7 +51,7 @@ class ResponsesTest {
         assertRoundTrip(ExplainCheckResponse::fromJson, """
             {"StatusCode":429,"Reason":"STALE","Text":"Wait.","Advice":"Look.","Steps":[{"Step":"rules","Text":"None."}]}""");
         assertRoundTrip(ExplainCheckResponse::fromJson, """
-            {"StatusCode":200,"Reason":"OK","Text":"Write.","Steps":[],"WhyNoTurns":"Off.",
+            {"StatusCode":200,"Reason":"OK","Text":"Write.","Steps":[],"WhyNoTurns":"Off.","Backlog":"None.",
             "Turns":[{"App":"a","Running":2,"Waiting":30,"Limit":"OF_A_NEWER_NODE"}]}""");
     }
 
@@ -140,7 +140,7 @@ class ResponsesTest {
         assertRoundTrip(
                 store -> json -> StoreStatus.fromJson(store).write(json, notes -> notes.put("Writers", 1)), """
             {"Name":"mysql/main1","Short":"main1","Metric":"lag","Threshold":2,"Unit":"s","Reason":"STALE","Message":"m",
-            "Since":1,"Host":"db1:3306","Value":3,"Load":1.5,"Failure":"f","Hint":"h","Waiting":["a"],"Held":["b"],
+            "Since":1,"Host":"db1:3306","Value":3,"Load":1.5,"Failure":"f","Hint":"h","Backlog":"b","Waiting":["a"],"Held":["b"],"WithoutTurn":["c"],
             "Past":[null,1.5],"PastTo":5000,"Writers":1,
             "Hosts":[{"Name":"db1:3306","Value":3,"AgeMillis":4,"Failure":"f","Detail":"d","Why":"SKIPPED"}],
             "Followers":[{"Name":"slot","Value":null,"AgeMillis":null,"Failure":null,"Detail":null,"Why":null,

@@ -68,6 +68,7 @@ final class OvershootDetector {
             return null;
         }
         return "its lag has repeatedly passed twice the threshold while " + latest.app()
-                + " sent plain checks. Set \"Foresight\": true for the store, so that freno paces such jobs by the replicas' backlog";
+                + " sent plain checks. Set \"Foresight\": true for the store, or leave out --no-foresight,"
+                + " so that freno paces such jobs by the replicas' backlog";
     }
 }

@@ -55,6 +55,7 @@ public final class StoreJsonRenderer {
      * @param blockedByRule the apps that rules refuse on this store
      * @param withoutTurn the apps that stand still because they get no turn
      * @param turns the apps that take turns on this store
+     * @param backlog the longest backlog in words; null if there is none
      * @param advice how to pace the apps better, without a final full stop; null if there is no such advice
      */
     record StoreActivity(
@@ -62,6 +63,7 @@ public final class StoreJsonRenderer {
             List<String> blockedByRule,
             List<String> withoutTurn,
             List<AppWorkers> turns,
+            @Nullable String backlog,
             @Nullable String advice) {}
 
     /**
@@ -154,6 +156,7 @@ public final class StoreJsonRenderer {
                 since,
                 failure,
                 hint,
+                activity.backlog(),
                 Set.copyOf(activity.waiting()),
                 activity.blockedByRule(),
                 activity.withoutTurn(),
@@ -193,6 +196,7 @@ public final class StoreJsonRenderer {
                     value == null ? null : decisive.roundedLoadRatio(),
                     failure,
                     hint,
+                    activity.backlog(),
                     activity.waiting(),
                     activity.blockedByRule(),
                     activity.withoutTurn(),

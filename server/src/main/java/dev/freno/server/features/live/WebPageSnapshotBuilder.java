@@ -12,6 +12,7 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.events.Event.EventTopic;
 import dev.freno.server.events.EventBus;
 import dev.freno.server.events.EventEntry;
+import dev.freno.server.events.EventText;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.http.nodes.PeerQueryClient;
 import dev.freno.server.http.routes.RuleListRoutes;
@@ -370,6 +371,7 @@ final class WebPageSnapshotBuilder {
                             node.listWorkers(live).stream()
                                     .limit(AppWorkers.MAX_LISTED)
                                     .toList(),
+                            EventText.describeLongestBacklog(live.backlogs()),
                             getOrCreateOvershootDetector(store)
                                     .findAdvice(
                                             live.state().spec(),

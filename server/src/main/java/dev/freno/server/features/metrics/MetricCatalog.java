@@ -29,6 +29,8 @@ final class MetricCatalog {
             for at most %d pairs of app and store. Waiting is normal. Only the leader has these series.
             freno_turn_limit | app, store, limit | | Always 1; the label limit names what sets the pace of an app that \
             takes turns: REPLICA, PRIMARY, PRIORITY (apps of higher priority), RULE, STORE (it refuses writes) or NONE.
+            freno_turn_window | app, store | | How many of the app's turns may be running or not yet applied.
+            freno_turn_target_seconds | app, store | | The delay on the replicas that the app's window aims at.
             freno_app_wait_seconds_total | app, store, cause | | Time that the app's average worker has waited, by \
             cause, such as LAG, THROTTLE, PAUSE, TURN_REPLICA or NO_LEADER. Several nodes can count the same time, \
             so combine nodes with max. At most %d series.
@@ -38,6 +40,9 @@ final class MetricCatalog {
             freno_store_threshold | store, metric | | The value above which checks are refused, unless the metric is only watched.
             freno_store_load | store, metric | | How close the metric is to its threshold: 0 is idle. Above 1, writes \
             are refused or about to be refused, unless the metric is only watched. NaN if there is no fresh value.
+            freno_store_backlog_seconds | store, metric | | Time that the replica which sets the pace needs for the writes \
+            that it lacks. Absent while the backlog is not measured.
+            freno_store_backlog_bytes | store, metric | | The size of the store's backlog.
             freno_store_refuses | store, reason | | One series for each store: 1 with the reason while the store \
             refuses writes, otherwise 0 with the reason OK. Absent while the store is dormant.
             freno_host_value | store, metric, host | | The latest value of each host, including hosts that are left \

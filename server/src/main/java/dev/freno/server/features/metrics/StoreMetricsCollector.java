@@ -1,5 +1,6 @@
 package dev.freno.server.features.metrics;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.HostReading;
@@ -62,6 +63,11 @@ final class StoreMetricsCollector {
             metrics.addSample("freno_store_threshold", finding.threshold(), name, finding.metric());
             metrics.addSample(
                     "freno_store_load", isFresh ? finding.roundedLoadRatio() : Double.NaN, name, finding.metric());
+            Backlog backlog = finding.backlog();
+            if (backlog != null) {
+                metrics.addSample("freno_store_backlog_seconds", backlog.seconds(), name, finding.metric());
+                metrics.addSample("freno_store_backlog_bytes", backlog.bytes(), name, finding.metric());
+            }
         }
         // Omit freno_store_refuses for a dormant store, which is rarely probed because no client checks it. Its stale
         // values do not mean that it refuses writes: the next check would wait for a fresh probe.

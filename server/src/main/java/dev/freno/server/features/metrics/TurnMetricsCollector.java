@@ -5,10 +5,12 @@ import dev.freno.server.counters.MetricWriter;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.turn.TurnStatus;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Collects the Prometheus metrics of the workers that take turns. Stateless. */
 final class TurnMetricsCollector {
@@ -38,10 +40,20 @@ final class TurnMetricsCollector {
                     .limit(pairsLeft)
                     .toList();
             pairsLeft -= apps.size();
+            Map<String, TurnStatus> windows = store
+                    .turns()
+                    .status(node.moments().now().nanos())
+                    .stream()
+                    .collect(Collectors.toMap(app -> AppName.withoutJobId(app.app()), app -> app, TurnStatus::plus));
             for (AppWorkers workers : apps) {
                 metrics.addSample("freno_turn_workers", workers.running(), workers.app(), name, "running");
                 metrics.addSample("freno_turn_workers", workers.waiting(), workers.app(), name, "waiting");
                 metrics.addSample("freno_turn_limit", 1, workers.app(), name, workers.limit());
+                TurnStatus turns = windows.get(workers.app());
+                if (turns != null) {
+                    metrics.addSample("freno_turn_window", turns.window(), workers.app(), name);
+                    metrics.addSample("freno_turn_target_seconds", turns.targetSeconds(), workers.app(), name);
+                }
             }
         }
     }

@@ -90,7 +90,15 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                 advice == null ? null : advice.remedyAsPlainText(),
                 steps,
                 turns.apps(),
-                turns.whyNoTurns());
+                turns.whyNoTurns(),
+                isRefusedByBacklog() ? null : turns.backlog());
+    }
+
+    /** If so, the summary already has the backlog. */
+    private boolean isRefusedByBacklog() {
+        return explained.verdict() instanceof CheckVerdict.MetricsVerdict measured
+                && measured.decisive().reason() == CheckReason.THRESHOLD_AHEAD
+                && measured.decisive().backlog() != null;
     }
 
     private String summarySentence() {
@@ -293,7 +301,10 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                 + EventText.formatWithUnit(finding.threshold(), metric == null ? null : metric.unit());
         return switch (finding.reason()) {
             case OK, THRESHOLD_EXCEEDED -> host + " " + describeValue(finding.value(), metric, note) + threshold;
-            case THRESHOLD_AHEAD -> host + " is " + VerdictFormatter.messageFor(finding.reason(), finding) + threshold;
+            case THRESHOLD_AHEAD ->
+                finding.backlog() == null
+                        ? host + " is " + VerdictFormatter.messageFor(finding.reason(), finding) + threshold
+                        : "it is paced by the backlog, and " + EventText.describeBacklog(finding.backlog());
             case STALE ->
                 host + " has no fresh value" + ofMetric + ": the last one is "
                         + EventText.formatDuration(Duration.ofNanos(finding.ageNanos())) + " old";

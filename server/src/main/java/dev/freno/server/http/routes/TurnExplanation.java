@@ -6,6 +6,7 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.store.TurnSettings;
+import dev.freno.server.events.EventText;
 import dev.freno.server.http.wire.NodeComponents;
 import dev.freno.server.responses.AppAtWork;
 import dev.freno.server.responses.AppWorkers;
@@ -16,24 +17,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of {@code /explain} about the turns of a check's store.
+ * The part of {@code /explain} about the turns and the backlog of a check's store.
  *
  * @param apps the apps that take turns, beginning with the app of the check and its parts
  * @param whyNoTurns why the store gives no turns; null if no such reason is known
  * @param noTurnSeconds for how long the workers of the check's app have waited without getting a single turn
+ * @param backlog the longest backlog, or why it is not measured; null if no replica lacks a write
  */
-record TurnExplanation(List<AppWorkers> apps, @Nullable String whyNoTurns, long noTurnSeconds) {
+record TurnExplanation(
+        List<AppWorkers> apps,
+        @Nullable String whyNoTurns,
+        long noTurnSeconds,
+        @Nullable String backlog) {
     private static final String HEARTBEAT_ADVICE =
             " If your own query returns the age of a heartbeat in seconds, set MetricIsAge.";
 
     static TurnExplanation of(CheckRequest check, NodeComponents node) {
         LiveStore store = node.checker().findStore(check);
         if (store == null) {
-            return new TurnExplanation(List.of(), null, 0);
+            return new TurnExplanation(List.of(), null, 0, null);
         }
         if (node.checker().replicaProgress(store, node.checker().now()) == ReplicaProgress.Unmeasured.NO_TURNS) {
             String cause = describeCause(store.state().spec());
-            return new TurnExplanation(List.of(), store.key().name() + " gives no turns: " + cause, 0);
+            return new TurnExplanation(
+                    List.of(), store.key().name() + " gives no turns: " + cause, 0, describeBacklog(store));
         }
         List<AppWorkers> apps = node.listWorkers(store).stream()
                 .sorted(Comparator.comparing(
@@ -45,12 +52,22 @@ record TurnExplanation(List<AppWorkers> apps, @Nullable String whyNoTurns, long 
                 .mapToLong(AppAtWork::noTurnSeconds)
                 .max()
                 .orElse(0);
-        return new TurnExplanation(apps, null, noTurnSeconds);
+        return new TurnExplanation(apps, null, noTurnSeconds, describeBacklog(store));
     }
 
     /** Returns a sentence with a leading space if the app stands still although its plain check is allowed. */
     String describeStandstill() {
         return noTurnSeconds == 0 ? "" : " But its workers have got no turn for " + noTurnSeconds + " s.";
+    }
+
+    private static @Nullable String describeBacklog(LiveStore store) {
+        if (store.lacksByteCounts()) {
+            return "freno has no byte counts of " + store.key().name() + ", so it paces jobs by the lag alone."
+                    + " To measure the backlog, freno needs a connection to a single primary that reports how much it has written."
+                    + " That needs a binary log and REPLICATION CLIENT on MySQL, and \"Ask\": \"replicas\" with a heartbeat.";
+        }
+        String longest = EventText.describeLongestBacklog(store.backlogs());
+        return longest == null ? null : "Backlog: " + longest + ".";
     }
 
     private static String describeCause(StoreSpec store) {

@@ -85,7 +85,7 @@ class StoreViewTest {
                 snapshot,
                 report,
                 "main",
-                new StoreJsonRenderer.StoreActivity(List.of(), List.of(), List.of(), List.of(), null),
+                new StoreJsonRenderer.StoreActivity(List.of(), List.of(), List.of(), List.of(), null, null),
                 new StoreLoadHistory(1),
                 NOW);
         String answer = snapshot.changesSince(null).json() + ",\"Id\":\"1\"}";

@@ -111,6 +111,7 @@ function drawCell(cell, steps, top) {
   const { store, firstChild: text, lastChild: chart } = cell, sign = words.sign(store)
   cell.className = `cell ${sign}`
   say(text, sign !== 'ok' && icon(sign, sign), store.held?.length > 0 && icon('hand', 'apps are throttled'), h('b', null, store.short),
+    store.backlog && h('small.backlog', null, `backlog: ${store.backlog}`),
     h('span', null, ` ${words.amount(store.value, store.unit)}`), store.value != null && h('small', null, ` of ${words.threshold(store)}`))
   spark(chart, store, steps, top)
 }

@@ -125,7 +125,7 @@ export default function view(state, { name, query, go }) {
     const sign = words.sign(store), since = store.since ? `Has refused writes for ${words.span(state.now - store.since)}. ` : 'Refuses writes. '
     verdict.className = `verdict ${sign}`
     const stopped = state.connected && !state.leader && 'No app may write while nobody leads. '
-    say(verdict, icon(sign), stopped || (sign === 'ok' ? 'Accepts writes. ' : since), words.cause(store), silent(store), store.hint && ` ${words.sentence(store.hint)}`)
+    say(verdict, icon(sign), stopped || (sign === 'ok' ? 'Accepts writes. ' : since), words.cause(store), store.backlog && ` Backlog: ${store.backlog}.`, silent(store), store.hint && ` ${words.sentence(store.hint)}`)
     letGo.hidden = !isBehind(store)
     const held = words.heldApps(state.rules, [store]), exempt = state.exempt.filter(rule => words.isFor(rule, store.name))
     list(rules, [...held.keys(), ...exempt], rule => `${rule.app}/${rule.store}/${rule.ratio == null}`, () => h('li'),

@@ -28,7 +28,7 @@ import picocli.CommandLine.ParameterException;
 @Command(
         description = {
             "Show which stores accept writes, and what slows each app.",
-            "LOAD is how near a store is to refusing writes: above 1 it refuses, or is about to."
+            "LOAD is the present or predicted value, divided by the threshold."
         })
 public final class StatusCommand extends AnswerPrintingCommand {
 
@@ -115,9 +115,10 @@ public final class StatusCommand extends AnswerPrintingCommand {
         table.printWithin(WindowSize.currentColumns(), out);
         for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
             if (store.status().backlog() != null) {
- printSentence("Backlog of " + store.name() + ": " + store.status().backlog(), out);
- }
- String hint = DisplayFormat.nullToEmpty(store.status().hint());
+                printSentence(
+                        "Backlog of " + store.name() + ": " + store.status().backlog(), out);
+            }
+            String hint = DisplayFormat.nullToEmpty(store.status().hint());
             if (!hint.isEmpty()) {
                 printSentence(store.name() + ": " + hint, out);
             }

@@ -38,8 +38,8 @@ final class MetricCatalog {
             the threshold: the highest among the store's hosts, not counting skipped or ignored hosts. \
             NaN if there is no fresh value.
             freno_store_threshold | store, metric | | The value above which checks are refused, unless the metric is only watched.
-            freno_store_load | store, metric | | How close the metric is to its threshold: 0 is idle. Above 1, writes \
-            are refused or about to be refused, unless the metric is only watched. NaN if there is no fresh value.
+            freno_store_load | store, metric | | The metric's present or predicted value, divided by its threshold. \
+            NaN if there is no fresh value.
             freno_store_backlog_seconds | store, metric | | Time that the replica which sets the pace needs for the writes \
             that it lacks. Absent while the backlog is not measured.
             freno_store_backlog_bytes | store, metric | | The size of the store's backlog.

@@ -2,8 +2,10 @@ package dev.freno.server.features.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.server.counters.WaitMeter;
 import dev.freno.server.http.TestNode;
+import dev.freno.server.http.TestStores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +45,11 @@ class MonitoringTest {
     static void scrape() throws Exception {
         try (TestNode node = new TestNode()) {
             node.get("/check/app/mysql/ok");
+            node.served
+                    .allStores()
+                    .forEach(store -> store.setBacklogs(Map.of(
+                            store.state().spec().metrics().getFirst().name(),
+                            List.of(new Backlog(TestStores.HOST, 0, 0, 0, 0)))));
             node.get("/throttle-app/a");
             node.get("/check/a/mysql/ok");
             node.request("POST", "/pause");

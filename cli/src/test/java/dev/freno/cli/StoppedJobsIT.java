@@ -29,7 +29,7 @@ class StoppedJobsIT {
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
     void jobStoppedUnderAnEarlierReleaseResumesAndChangesEachRowOnce(ServerProduct product) throws Exception {
         try (TwinDatabases databases = TwinDatabases.start(product)) {
-            for (String release : List.of("1.1.0", "1.2.0", "1.3.0", "1.4.0", "1.5.0")) {
+            for (String release : List.of("1.1.0", "1.2.0", "1.3.0", "1.4.0", "1.5.0", "1.6.0")) {
                 List<StoppedJob> jobs = StoppedJob.listFor(release, product);
                 databases.resetBothDatabases(StoppedJob.createTables(jobs));
                 TwinDatabases.execute(databases.jobConnection(), storedStatements(release, product));
@@ -42,7 +42,7 @@ class StoppedJobsIT {
     }
 
     static void resumeAndCompare(TwinDatabases databases, String release, List<StoppedJob> jobs) throws SQLException {
-        boolean hasIds = release.equals("1.5.0");
+        boolean hasIds = !List.of("1.1.0", "1.2.0", "1.3.0", "1.4.0").contains(release);
         if (hasIds) {
             assertThat(listStates(databases)).hasSameSizeAs(jobs).containsOnly("stopped");
         }

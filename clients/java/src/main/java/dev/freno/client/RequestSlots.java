@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // the waiters are compared by identity
 final class RequestSlots {
     static final int MAX_REQUESTS = 32;
 

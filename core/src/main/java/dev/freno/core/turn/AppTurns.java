@@ -29,6 +29,7 @@ public final class AppTurns {
     /** When a worker last asked or waited for a turn, or ended one. */
     double activeAt = Double.NEGATIVE_INFINITY;
 
+    private double resumedAt = Double.NEGATIVE_INFINITY;
     double resetAt = Double.NEGATIVE_INFINITY;
     /** Whether the app's latest request found no room. */
     boolean isWaiting;
@@ -64,6 +65,18 @@ public final class AppTurns {
 
     int inFlight() {
         return running.size() + unapplied;
+    }
+
+    /** The turns that a pool's threads have kept through a pause of the whole app show nothing of their chunks. */
+    void recordEnd(Turn turn, boolean isReported, double now) {
+        if (now - activeAt > IDLE_SECONDS) {
+            resumedAt = now;
+        }
+        if (isReported || turn.grantedAt >= resumedAt || timeout.meanRunTime() == 0) {
+            timeout.recordEnd(now - turn.grantedAt, isReported);
+        }
+        endedAt = now;
+        activeAt = now;
     }
 
     void reset(double now) {

@@ -126,9 +126,7 @@ public final class TurnLedger {
             return;
         }
         AppTurns app = turn.app();
-        app.timeout.recordEnd(now - turn.grantedAt(), isReported);
-        app.endedAt = now;
-        app.activeAt = now;
+        app.recordEnd(turn, isReported, now);
         if (app.running.remove(turn)) {
             running--;
         }
@@ -172,7 +170,7 @@ public final class TurnLedger {
                 app.timeout.recordStandstill(
                         silence, now - app.running.getFirst().grantedAt(), now);
             }
-            double timeout = app.timeout.seconds(areReplicasBusy, now);
+            double timeout = app.timeout.seconds(now);
             while (!app.running.isEmpty() && now - app.running.getFirst().grantedAt() > timeout) {
                 stopRunning(app.running.getFirst(), now);
             }
@@ -248,7 +246,7 @@ public final class TurnLedger {
 
     private Applied measure(List<EndedTurn> turns, int inFlight, int queued, double now) {
         EndedTurn last = turns.getLast();
-        double runTime = last.turn.app().timeout.expectedRunTime(replicas.isBusy(now), now);
+        double runTime = last.turn.app().timeout.expectedRunTime(now);
         double chunkTime = turns.stream().mapToDouble(EndedTurn::chunkTime).sum() / turns.size();
         return new Applied(turns.size(), inFlight, queued, runTime, chunkTime, now - last.endedAt);
     }

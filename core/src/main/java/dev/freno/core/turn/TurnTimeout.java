@@ -72,14 +72,13 @@ final class TurnTimeout {
         return now < lenientUntil || (meanRunTime == 0 && Double.isFinite(lenientUntil));
     }
 
-    /** @param areReplicasBusy whether the replicas have a queue, so that a wait for a silent worker costs no speed */
-    double seconds(boolean areReplicasBusy, double now) {
-        return !isLenient(now) || (areReplicasBusy && meanRunTime > 0) ? strictTimeout() : MIN_TIMEOUT;
+    double seconds(double now) {
+        return isLenient(now) ? MIN_TIMEOUT : strictTimeout();
     }
 
     /** Returns for how long a turn usually runs before it ends or times out. */
-    double expectedRunTime(boolean areReplicasBusy, double now) {
-        double timeout = seconds(areReplicasBusy, now);
+    double expectedRunTime(double now) {
+        double timeout = seconds(now);
         return meanRunTime == 0 ? timeout : Math.min(meanRunTime, timeout);
     }
 

@@ -20,7 +20,8 @@ class WorkerHabitsTest {
             double pause,
             double heavyTail,
             int moreSessions,
-            int sessionsPerChunk) {
+            int sessionsPerChunk,
+            double hiccup) {
         static Habits generate(SplittableRandom random) {
             return new Habits(
                     (int) pick(random, 1, 1, 2, 4, 16),
@@ -33,7 +34,8 @@ class WorkerHabitsTest {
                     pick(random, 0, 0, 1, 5),
                     pick(random, 0, 0.5),
                     (int) pick(random, 0, 6, 50),
-                    (int) pick(random, 0, 3));
+                    (int) pick(random, 0, 3),
+                    pick(random, 0, 0.25));
         }
 
         private static double pick(SplittableRandom random, double... values) {
@@ -51,6 +53,7 @@ class WorkerHabitsTest {
             store.seconds = Math.max(60, 100 * chunkTime);
             store.slowness = _ -> 0;
             store.heavyTail = heavyTail;
+            store.distance = time -> Math.max(0, hiccup - Math.abs(time) % 1.7);
             store.applicationSessions = chunks -> (store.time.now > 10 ? moreSessions : 0) + sessionsPerChunk * chunks;
         }
     }

@@ -92,7 +92,7 @@ record MemcacheMetricValue(double value, long atNanos, boolean isAlmostStale) {
                 isHigh ? Double.MAX_VALUE : null,
                 false,
                 false,
-                CheckOrigin.STORE_HEALTH);
+                CheckOrigin.CLIENT);
     }
 
     private static long freshUntilNanos(StoreState state) {

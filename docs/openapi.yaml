@@ -1005,7 +1005,7 @@ components:
         Load:
           type: number
           description: >-
-            How near the store is to refusing writes: 0 is idle, and above 1 it refuses writes or is about to. 0 for an
+            How near the store is to its thresholds: 0 is idle, and above 1 a threshold is passed or predicted to be. 0 for an
             exempt app
         Metrics:
           type: array

@@ -76,7 +76,11 @@ public final class BacklogEstimator {
                 .mapToDouble(Write::bytes)
                 .sum();
         double beganAt = Math.max(progressAt, oldestAt + usualDelay.seconds());
-        return beganAt + 1.5 * usualStep.seconds() + bytesOfStep / speed.bytesPerSecond(now) + NOISE * threshold;
+        return beganAt + longestStep() + bytesOfStep / speed.bytesPerSecond(now) + NOISE * threshold;
+    }
+
+    private double longestStep() {
+        return 1.5 * usualStep.seconds();
     }
 
     private void releaseWrites(double appliedUntil, double now) {
@@ -93,11 +97,14 @@ public final class BacklogEstimator {
 
         double drainTime = usualDelay.record(now - newestAt, threshold, now);
         double queuedFor = now - newestAt - usualDelay.seconds();
-        if (drainTime > NOISE * threshold) {
-            drainUntil = now + drainTime;
-        }
-        speed.recordStep(bytes, busyTime, queuedFor > NOISE * threshold ? queuedFor : 0, now);
 
+        // A write can also wait for the next step of a position that advances rarely, such as a heartbeat.
+        boolean wasBehind = queuedFor > Math.max(NOISE * threshold, longestStep());
+        speed.recordStep(bytes, busyTime, wasBehind ? queuedFor : 0, now);
+
+        if (wasBehind) {
+            drainUntil = Math.max(drainUntil, now + drainTime);
+        }
         queueEmptyAt = newestAt + queuedFor;
         unapplied.forEach(write -> enqueue(write.bytes, write.countedAt));
     }

@@ -95,7 +95,7 @@ final class Window {
             double gain = Math.min(1, applied.turns / size) / (applied.chunkTime < provenChunkTime ? 4 : 1);
             provenChunkTime += gain * (applied.chunkTime - provenChunkTime);
         }
-        size = Math.max(1, nextSize(applied, delay));
+        size = Math.max(1, nextSize(applied, delay, target));
         double roundTime = applied.runTime + Math.min(delay, targetDelay);
         pacer.spreadGrants(size, mode == Mode.STARTING ? applied.runTime / MAX_GROWTH : roundTime, applied.runTime);
     }
@@ -104,10 +104,11 @@ final class Window {
      * Moves towards the size at which the delay would have met the target: the rate at which turns were applied, times
      * the wanted time in flight (Little's law).
      */
-    private double nextSize(Applied applied, double delay) {
+    private double nextSize(Applied applied, double delay, Target target) {
         double wanted = applied.queued / delay * (applied.runTime + targetDelay);
         double useLimit = MAX_GROWTH * applied.inFlight;
-        if (delay > targetDelay) {
+        // A replica that has caught up was idle for a part of the delay, so fewer turns would hardly shorten the delay.
+        if (delay > (applied.hasCaughtUp() ? target.probingDelay() : targetDelay)) {
             return size - Math.max(0, size - wanted) * applied.turns / applied.inFlight;
         }
         if (size > useLimit) {

@@ -30,7 +30,7 @@ class BacklogSimulationTest {
             gate,  workers, bytes, quiet, step, tail, distance, lag, speed
             WAIT,  16,      5e4,   false, 0,    0,    0,        1,   0.9
             BLOCK, 16,      5e4,   true,  0,    0.5,  0,        1,   0.9
-            WAIT,  16,      5e4,   true,  0.3,  0,    0,        1.1, 0.85
+            WAIT,  16,      5e4,   true,  0.3,  0,    0,        1.2, 0.85
             GEM,   16,      5e4,   false, 0,    0,    0,        1.7, 0.85
             GEM,   16,      5e4,   true,  0,    0.5,  0,        1.7, 0.8
             GEM,   16,      5e4,   true,  0.3,  0,    0,        1.7, 0.75

@@ -298,7 +298,7 @@ class TurnSimulationTest {
     @CsvSource({"BLOCK", "WAIT"})
     void tasksThatWorkForSecondsBeforeTheyWriteSettleBelowTheThreshold(Gate gate) {
         // Their turns timed out before their writes, so all tasks ran in waves.
-        assertLagAndSpeed(1, 0.75, store -> {
+        assertLagAndSpeed(1.2, 0.75, store -> {
             SimulatedApp app = store.addApp(150, 0.05);
             app.gate = gate;
             app.prepareTime = 3;
@@ -323,7 +323,7 @@ class TurnSimulationTest {
     @CsvSource({"0.001, 100, 0", "0.005, 20, 0", "0.005, 4, 0.5"})
     void reusedTurnCoversNoMoreChunksThanTheReplicaBears(double chunk, double slowness, double heavyTail) {
         // One turn covered 20 ms of chunks, for which the replica needed seconds.
-        assertLagAndSpeed(1, 0.9, store -> {
+        assertLagAndSpeed(1.3, 0.9, store -> {
             store.addApp(1, chunk).reusesTurns = true;
             store.slowness = _ -> slowness;
             store.heavyTail = heavyTail;

@@ -10,4 +10,9 @@
   <artifactId>freno-core</artifactId>
   <name>freno core</name>
   <description>Pure decisions and values: no I/O, no clock, no random, no thread</description>
+
+  <properties>
+    <!-- Unlike other tests, the simulations of turns mostly compute, and so need the optimizing compiler. -->
+    <test.jvm.args>-XX:+UseSerialGC</test.jvm.args>
+  </properties>
 </project>

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 /**
  * Judges a scene over 30 seeds: each bound must hold for nine in ten, and no seed may have twice the lag or half the
  * speed. Speeds are relative to a node that only compares the lag with the threshold.
- * {@code -Dturns.seed=30} tries the next 30 seeds.
+ * {@code -Dturns.seed=30} tries the next 30 seeds, and {@code -Dturns.seeds=10} fewer.
  */
 record SceneRuns(List<SimulatedStore> runs) {
     private static final int SEEDS = Integer.getInteger("turns.seeds", 30);
@@ -26,6 +26,7 @@ record SceneRuns(List<SimulatedStore> runs) {
     static SceneRuns assertLagAndSpeed(double maxLag, double minSpeed, Consumer<SimulatedStore> scene) {
         double plainWork = simulate(0, false, scene).appliedWork();
         SceneRuns all = new SceneRuns(IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+                .parallel()
                 .mapToObj(seed -> simulate(seed, true, scene))
                 .toList());
         List<Double> lags = all.sorted(run -> run.worstLag).reversed();

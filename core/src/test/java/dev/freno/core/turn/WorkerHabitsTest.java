@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.turn.SimulatedApp.Gate;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** While the replicas keep up, a job is never much slower than one worker that does not ask, whatever its habits are. */
+@Tag("slow")
 class WorkerHabitsTest {
     private record Habits(
             int workers,

@@ -92,10 +92,12 @@ class ClientsIT {
     private static Path directory;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() throws IOException, InterruptedException {
         for (int i = 0; i <= AT_A_TIME; i++) {
             MOCKS.add(new MockFreno(FIRST_PORT == 0 ? 0 : FIRST_PORT + i));
         }
+        // On a busy machine, loading the classes of the first request takes longer than the client waits for an answer.
+        runCase(new Run(Client.JAVA, ClientCase.readAllCases().get(0)));
         for (Client client : Client.values()) {
             boolean isInstalled = Program.describeMissing(client.programs).isEmpty();
             if (isInstalled && client != Client.JAVA) {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.commonmark.ext.gfm.tables.TableBlock;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.node.AbstractVisitor;
@@ -88,7 +89,8 @@ record HtmlPageRenderer(String template, Set<String> files) {
             }
         });
         AttributeProvider provider = (node, tag, nodeAttributes) -> {
-            nodeAttributes.putAll(attributes.getOrDefault(node, Map.of()));
+            // Sort the attributes: Map.of has another order in each JVM, and a changed page makes Maven rebuild.
+            nodeAttributes.putAll(new TreeMap<>(attributes.getOrDefault(node, Map.of())));
             if (tag.equals("pre")) {
                 // Make code blocks focusable, so that keyboard users can scroll long lines.
                 nodeAttributes.put("tabindex", "0");

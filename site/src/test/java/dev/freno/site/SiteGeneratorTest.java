@@ -57,6 +57,12 @@ class SiteGeneratorTest {
     }
 
     @Test
+    void attributesHaveTheSameOrderInEveryBuild() throws IOException {
+        // The order was random, so that every other build changed the pages and recompiled the server's tests.
+        assertThat(page("security.html")).contains("aria-label=\"Link to Who may\" class=\"anchor\"");
+    }
+
+    @Test
     void linksToOtherDocumentsPointToTheirGeneratedPages() throws IOException {
         assertThat(page("index.html"))
                 .contains(

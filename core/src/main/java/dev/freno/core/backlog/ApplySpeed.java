@@ -11,9 +11,6 @@ public final class ApplySpeed {
     /** The speed of a slow replica. A faster replica disproves it with the first writes of a job. */
     private static final double ASSUMED = 1e6;
 
-    /** Progress is seen up to a probe late, so the speed is measured over at least this many seconds. */
-    private static final double MIN_SPAN = 0.1;
-
     /** A speed that no writes have confirmed for this many seconds may stem from cheaper writes than the next ones. */
     private static final double MEMORY = 30;
 
@@ -41,24 +38,26 @@ public final class ApplySpeed {
     /**
      * Records that the replica has applied further bytes.
      *
-     * @param busyTime the longest time that the replica can have spent on these bytes
-     * @param behindFor for how long the replica has certainly had a queue of writes; 0 if it keeps up
+     * @param busyTime the time since the previous step, or since the first of these bytes were written
+     * @param queueTime for how long the oldest of these bytes have queued. The replica's position advances only after a
+     *     whole burst, so the speed is measured over at least that time
+     * @param isBehind whether the replica certainly still has a queue of writes
      */
-    public void recordStep(double bytes, double busyTime, double behindFor, double now) {
+    public void recordStep(double bytes, double busyTime, double queueTime, boolean isBehind, double now) {
         steps.addFirst(new Step(bytes, busyTime));
         if (steps.size() > MAX_STEPS) {
             steps.removeLast();
         }
         boolean isKnown = now - behindAt < KNOWN_FOR;
         double before = bytesPerSecond(now);
-        double measured = measureOver(Math.max(behindFor, isKnown ? 2 * MIN_SPAN : MIN_SPAN), behindFor > 0);
-        if (behindFor > 0 || measured > before / MAX_SCATTER) {
+        double measured = measureOver(Math.max(queueTime, (isKnown ? 2 : 1) * UsualDelay.RESOLUTION), isBehind);
+        if (isBehind || measured > before / MAX_SCATTER) {
             boolean isScatter = isKnown && measured < MAX_SCATTER * before && measured > before / MAX_SCATTER;
-            double change = behindFor > 0 ? measured - before : Math.max(0, measured - before);
+            double change = isBehind ? measured - before : Math.max(0, measured - before);
             bytesPerSecond = before + change * (isScatter ? Math.min(1, busyTime) : 1);
             confirmedAt = now;
         }
-        if (behindFor > 0) {
+        if (isBehind) {
             behindAt = now;
         }
     }

@@ -84,8 +84,9 @@ public final class BacklogEstimator {
     }
 
     private void releaseWrites(double appliedUntil, double now) {
-        double newestAt = unapplied.element().countedAt;
-        double busyTime = now - Math.max(progressAt, newestAt);
+        double oldestAt = unapplied.element().countedAt;
+        double newestAt = oldestAt;
+        double busyTime = now - Math.max(progressAt, oldestAt);
         double bytes = 0;
         while (!unapplied.isEmpty() && unapplied.element().countedAt <= appliedUntil) {
             newestAt = unapplied.element().countedAt;
@@ -100,7 +101,7 @@ public final class BacklogEstimator {
 
         // A write can also wait for the next step of a position that advances rarely, such as a heartbeat.
         boolean wasBehind = queuedFor > Math.max(NOISE * threshold, longestStep());
-        speed.recordStep(bytes, busyTime, wasBehind ? queuedFor : 0, now);
+        speed.recordStep(bytes, busyTime, now - oldestAt - usualDelay.seconds(), wasBehind, now);
 
         if (wasBehind) {
             drainUntil = Math.max(drainUntil, now + drainTime);

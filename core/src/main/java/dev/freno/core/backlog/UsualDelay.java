@@ -5,6 +5,9 @@ package dev.freno.core.backlog;
  * It is the lowest delay in the present period and the one before. Not thread-safe.
  */
 public final class UsualDelay {
+    /** A delay spans a probe of the primary and one of the replica, so it is uncertain by about this many seconds. */
+    public static final double RESOLUTION = 0.1;
+
     /** The length of a period, in thresholds. Periods follow the clock, so stores that share a replica drain together. */
     private static final double PERIOD = 4;
 

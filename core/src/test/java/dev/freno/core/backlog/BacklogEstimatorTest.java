@@ -48,6 +48,20 @@ class BacklogEstimatorTest {
     }
 
     @Test
+    void burstThatOnePositionCoversDoesNotInflateTheSpeed() {
+        // The whole burst was credited to the short time since the previous position.
+        write(1, 1e3, 1);
+        estimator.recordWrite(1e3, now + 0.05);
+        estimator.recordWrite(2e6, now + 0.1);
+        estimator.recordProgress(now + 0.06, now + 0.8);
+        estimator.recordWrite(1e3, now + 1.05);
+        now += 1.1;
+        estimator.recordProgress(now, now);
+
+        assertThat(afterBurst(2e6).seconds()).isCloseTo(1, withinPercentage(15));
+    }
+
+    @Test
     void speedOutlastsAPauseButNotAMinute() {
         write(1, 50e6, 1);
         write(10, 1e3, 1);

@@ -70,7 +70,7 @@ class BacklogSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 2.2", "10, 10"})
+    @CsvSource({"1, 1.8", "10, 10"})
     void wideTableAfterANarrowOneOvershootsLittle(double threshold, double lag) {
         assertLagAndSpeed(lag, 0.9, store -> {
             addJob(store, Gate.WAIT, 16, 0.022, (time, _) -> time % 20 < 10 ? 5e3 : 1e5);

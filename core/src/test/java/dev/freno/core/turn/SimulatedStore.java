@@ -163,6 +163,7 @@ final class SimulatedStore {
     void enqueue(SimulatedApp app, String worker) {
         ledger.endTurn(worker, false, time.clock());
         waiting.computeIfAbsent(app, _ -> new ArrayDeque<>()).add(worker);
+        ledger.recordLag(time.now - probedPosition, threshold, backlogFill, time.clock());
         admitWorkers();
     }
 

@@ -22,6 +22,7 @@ public final class BacklogEstimator {
 
     private final InstanceKey host;
     private final double threshold;
+    private final double noise;
     private final Deque<Write> unapplied = new ArrayDeque<>();
     private final ApplySpeed speed = new ApplySpeed();
     private final UsualDelay usualDelay = new UsualDelay();
@@ -41,6 +42,7 @@ public final class BacklogEstimator {
     public BacklogEstimator(InstanceKey host, double threshold) {
         this.host = host;
         this.threshold = threshold;
+        this.noise = Math.max(NOISE * threshold, UsualDelay.RESOLUTION);
     }
 
     /** Records the bytes that the primary has written since its previous count. */
@@ -72,11 +74,11 @@ public final class BacklogEstimator {
     private double nextStepDueAt(double now) {
         double oldestAt = unapplied.element().countedAt;
         double bytesOfStep = unapplied.stream()
-                .takeWhile(write -> write.countedAt <= oldestAt + usualStep.seconds() + NOISE * threshold / 2)
+                .takeWhile(write -> write.countedAt <= oldestAt + usualStep.seconds() + noise / 2)
                 .mapToDouble(Write::bytes)
                 .sum();
         double beganAt = Math.max(progressAt, oldestAt + usualDelay.seconds());
-        return beganAt + longestStep() + bytesOfStep / speed.bytesPerSecond(now) + NOISE * threshold;
+        return beganAt + longestStep() + bytesOfStep / speed.bytesPerSecond(now) + noise;
     }
 
     private double longestStep() {
@@ -100,7 +102,7 @@ public final class BacklogEstimator {
         double queuedFor = now - newestAt - usualDelay.seconds();
 
         // A write can also wait for the next step of a position that advances rarely, such as a heartbeat.
-        boolean wasBehind = queuedFor > Math.max(NOISE * threshold, longestStep());
+        boolean wasBehind = queuedFor > Math.max(noise, longestStep());
         speed.recordStep(bytes, busyTime, now - oldestAt - usualDelay.seconds(), wasBehind, now);
 
         if (wasBehind) {
@@ -112,7 +114,7 @@ public final class BacklogEstimator {
 
     public Backlog estimate(double now) {
         double queue = Math.max(0, queueEmptyAt - now);
-        double limit = Math.max(LIMIT * (threshold - usualDelay.seconds()), NOISE * threshold);
+        double limit = Math.max(LIMIT * (threshold - usualDelay.seconds()), noise);
         boolean mustWait = isOverdue || (now < drainUntil && queue > 0);
         return new Backlog(
                 host,

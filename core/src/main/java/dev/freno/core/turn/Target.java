@@ -1,5 +1,7 @@
 package dev.freno.core.turn;
 
+import dev.freno.core.backlog.UsualDelay;
+
 /**
  * The delay that a window aims at.
  *
@@ -27,7 +29,11 @@ record Target(double usualDelay, double threshold, double headroom) {
 
     /** Returns until when the replicas count as busy, after a turn with this delay. */
     double extendBusyPeriod(double busyUntil, double delay, double now) {
-        boolean showsQueue = delay - usualDelay > Math.max(NOISE * threshold, allowedQueue() / 2);
-        return showsQueue ? now + QUEUE_MEMORY * threshold : busyUntil;
+        return showsQueue(delay) ? now + QUEUE_MEMORY * threshold : busyUntil;
+    }
+
+    boolean showsQueue(double delay) {
+        double noise = Math.max(NOISE * threshold, UsualDelay.RESOLUTION);
+        return delay - usualDelay > Math.max(noise, allowedQueue() / 2);
     }
 }

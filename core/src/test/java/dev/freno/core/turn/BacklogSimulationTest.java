@@ -146,6 +146,17 @@ class BacklogSimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"GEM, 4, 0.022, 0.05", "GHOST, 1, 0.022, 0.05", "WAIT, 8, 0.022, 0.05", "WAIT, 32, 0.5, 0"})
+    void timeBetweenProbesIsNoQueueBelowALowThreshold(Gate gate, int workers, double chunk, double distance) {
+        assertLagAndSpeed(0.2, 0.85, store -> {
+            addJob(store, gate, workers, chunk, (_, _) -> 2e4);
+            store.threshold = 0.2;
+            store.bytesPerSecond = _ -> 1e8;
+            store.distance = _ -> distance;
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"GEM, 0", "GHOST, 1e4"})
     void jobRegainsItsSpeedAfterTheReplicaHasBecomeDistant(Gate gate, double applicationBytes) {
         assertLagAndSpeed(1, 0.8, store -> {

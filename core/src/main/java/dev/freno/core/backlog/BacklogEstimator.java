@@ -24,17 +24,22 @@ public final class BacklogEstimator {
     private final double threshold;
     private final double noise;
     private final Deque<Write> unapplied = new ArrayDeque<>();
-    private final ApplySpeed speed = new ApplySpeed();
-    private final UsualDelay usualDelay = new UsualDelay();
     /** The usual time between two steps of the replica's position. */
     private final UsualDelay usualStep = new UsualDelay();
 
+    private ApplySpeed speed = new ApplySpeed();
+    private UsualDelay usualDelay = new UsualDelay();
     private double unappliedBytes;
     private double queueEmptyAt = Double.NEGATIVE_INFINITY;
     private double progressAt = Double.NEGATIVE_INFINITY;
     private double releasedUntil = Double.NEGATIVE_INFINITY;
     private double drainUntil = Double.NEGATIVE_INFINITY;
     private boolean isOverdue;
+    /** Since when the backlog has held jobs without lowering the lag. */
+    private double heldSince = Double.POSITIVE_INFINITY;
+
+    /** The highest lag since {@link #heldSince}. */
+    private double heldLag;
 
     private record Write(double bytes, double countedAt) {}
 
@@ -68,6 +73,11 @@ public final class BacklogEstimator {
             releaseWrites(appliedUntil, now);
         }
         isOverdue = !unapplied.isEmpty() && now > nextStepDueAt(now);
+
+        double lag = now - appliedUntil;
+        boolean holdsInVain = estimate(now).isFull() && lag < threshold && lag > heldLag - noise;
+        heldSince = holdsInVain ? Math.min(heldSince, now) : Double.POSITIVE_INFINITY;
+        heldLag = holdsInVain ? Math.max(heldLag, lag) : 0;
     }
 
     /** Bytes are not cost: a small statement can keep the replica busy for long. So jobs also wait for a late step. */
@@ -98,6 +108,13 @@ public final class BacklogEstimator {
         usualStep.record(now - progressAt, threshold, now);
         progressAt = now;
 
+        if (newestAt - heldSince > threshold) {
+            // Jobs had been held for a whole threshold before this write, and the lag has not fallen. So the lag is no
+            // queue, and the measured speed was only the rate of the application's writes.
+            usualDelay = new UsualDelay();
+            speed = new ApplySpeed();
+            heldSince = now;
+        }
         double drainTime = usualDelay.record(now - newestAt, threshold, now);
         double queuedFor = now - newestAt - usualDelay.seconds();
 

@@ -21,6 +21,7 @@ final class ReplicaModel {
     private double lag;
     private double threshold;
     private double backlogFill;
+    private double appliedAt;
     private double busyUntil = Double.NEGATIVE_INFINITY;
     private double drainUntil = Double.NEGATIVE_INFINITY;
 
@@ -41,6 +42,7 @@ final class ReplicaModel {
      * @param isSaturated whether workers wait for the replicas, which must then drain from time to time
      */
     boolean recordDelay(double delay, boolean isSaturated, double now) {
+        appliedAt = now;
         double before = usualDelay.seconds();
         double drainTime = usualDelay.record(delay, threshold, now);
         if (isSaturated) {
@@ -55,8 +57,10 @@ final class ReplicaModel {
     }
 
     /** The usual delay includes the time to apply one chunk, so it does not hold for the next job. */
-    void forgetUsualDelay() {
-        usualDelay = new UsualDelay();
+    void forgetUsualDelayIfIdle(double now) {
+        if (now - appliedAt > Math.min(threshold, AppTurns.IDLE_SECONDS) + lag) {
+            usualDelay = new UsualDelay();
+        }
     }
 
     boolean isMeasured() {

@@ -84,9 +84,9 @@ public final class TurnLedger {
     private void resetApp(AppTurns app, double now) {
         List.copyOf(app.running).forEach(turn -> stopRunning(turn, now));
         app.reset(now);
+        replicas.forgetUsualDelayIfIdle(now);
         if (inFlight() == app.inFlight() && now - grantedAt > AppTurns.IDLE_SECONDS) {
             storeWindow = new Window();
-            replicas.forgetUsualDelay();
             primary.reset();
         }
     }

@@ -41,6 +41,7 @@ final class SimulatedStore {
 
     boolean hasForesight;
     double measureLagFrom;
+    double measureWorkFrom;
     double worstLag;
     final SimulatedTime time;
 
@@ -203,7 +204,7 @@ final class SimulatedStore {
             runningChunks--;
             double applyAt = Math.max(time.now, replica.busyUntil());
             double cost = duration * slowness.applyAsDouble(applyAt) + bytes / bytesPerSecond.applyAsDouble(applyAt);
-            if (bytes > 0 && replicate(beganAt, bytes, vary(cost)) < seconds) {
+            if (bytes > 0 && replicate(beganAt, bytes, vary(cost)) < seconds && time.now >= measureWorkFrom) {
                 app.appliedWork += isWorkInBytes ? bytes : duration;
             }
             afterCommit.run();

@@ -49,6 +49,23 @@ class TurnLedgerTest {
     }
 
     @Test
+    void usualDelayOfAnEarlierJobIsForgottenAlthoughItsLastTurnEndsLate() {
+        // A distant replica had no delay for the earlier job's empty turns, so the next job's window shrank.
+        ledger.grantTurn(app, "w1", false, 0);
+        ledger.grantTurn(app, "w1", false, 0.02);
+        ledger.expireTurns(0.5);
+        ledger.recordLag(0, 1, 0, 0.55);
+
+        AppTurns next = new AppTurns(false);
+        assertThat(ledger.requestRoom(next, 2.5)).isEqualTo(TurnLimit.NONE);
+        ledger.grantTurn(next, "w1", false, 2.5);
+        ledger.endTurn("w1", true, 2.52);
+        ledger.recordLag(0.6, 1, 0, 3.15);
+
+        assertThat(next.targetDelay()).isGreaterThan(0.6);
+    }
+
+    @Test
     void jobThatWaitsForARareHeartbeatIsNotIdle() {
         // Each wait of more than 3 s reset the window, so the job ran two chunks for each heartbeat.
         assertThat(countChunks(now -> now % 5)).isGreaterThan(180);

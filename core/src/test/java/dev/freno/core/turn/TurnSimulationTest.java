@@ -173,6 +173,27 @@ class TurnSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            first distance, second distance, second slowness, speed
+            0,              0.6,             1,               0.55
+            0,              0.6,             0,               0.55
+            0.6,            0,               0,               0.9
+            0,              0,               0,               0.9
+            """)
+    void nextJobIsNotSlowedByWhatTheReplicaDidEarlier(
+            double firstDistance, double secondDistance, double secondSlowness, double speed) {
+        // The new distance counted as a queue, and the byte rate of the heartbeats as the replica's speed.
+        assertLagAndSpeed(1, speed, store -> {
+            store.addApp(8, 0.02).end = 10;
+            store.addApp(16, 0.02).start = 13.5;
+            store.seconds = 28.5;
+            store.measureWorkFrom = 13.5;
+            store.slowness = time -> time < 10 ? 1 : time < 13 ? 0 : secondSlowness;
+            store.distance = time -> time < 10.5 ? firstDistance : secondDistance;
+        });
+    }
+
     @Test
     void rareHeartbeatsDoNotSlowAJob() {
         assertLagAndSpeed(1, 0.8, store -> {

@@ -22,6 +22,7 @@ final class ReplicaModel {
     private double threshold;
     private double backlogFill;
     private double appliedAt;
+    private double peakQueueTime;
     private double busyUntil = Double.NEGATIVE_INFINITY;
     private double drainUntil = Double.NEGATIVE_INFINITY;
 
@@ -30,6 +31,7 @@ final class ReplicaModel {
         lag = latestLag;
         threshold = lagThreshold;
         backlogFill = fill;
+        peakQueueTime = Math.max(peakQueueTime, queueTime());
     }
 
     void recordNoReplicas() {
@@ -48,7 +50,8 @@ final class ReplicaModel {
         if (isSaturated) {
             drainUntil = Math.max(drainUntil, now + drainTime);
         }
-        busyUntil = target(0).extendBusyPeriod(busyUntil, isBusy(now) ? Math.max(delay, delayByBacklog()) : delay, now);
+        busyUntil =
+                target(0).extendBusyPeriod(busyUntil, isBusy(now) ? Math.max(delay, delayByBacklog(0)) : delay, now);
         return usualDelay.seconds() - before > Shares.APP_HEADROOM * threshold;
     }
 
@@ -76,9 +79,21 @@ final class ReplicaModel {
         return now < busyUntil;
     }
 
-    /** Returns the delay that the backlog predicts for a turn that ends now, up to the threshold. */
-    double delayByBacklog() {
-        return target(Math.min(1, backlogFill / 2)).delay();
+    /**
+     * Returns the delay that the backlog indicates for turns with this run time. A long turn may end when the backlog
+     * that it has caused is gone, so the recent peak counts. That peak includes the time to apply the turn's own chunk.
+     */
+    double delayByBacklog(double runTime) {
+        return runTime > target(Shares.APP_HEADROOM).delay() ? peakQueueTime : usualDelay() + queueTime();
+    }
+
+    void forgetPeakOfBacklog() {
+        peakQueueTime = 0;
+    }
+
+    /** A full backlog takes half of the time between the usual delay and the threshold. */
+    private double queueTime() {
+        return target(Math.min(1, backlogFill / 2)).delay() - usualDelay();
     }
 
     double usualDelay() {

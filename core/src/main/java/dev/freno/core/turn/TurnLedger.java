@@ -221,7 +221,6 @@ public final class TurnLedger {
     }
 
     private void adjustWindows(List<EndedTurn> applied, double now) {
-
         if (replicas.recordDelay(now - applied.getLast().endedAt, isSaturated(now), now)) {
             appsInFlight.forEach(app -> app.window.restart());
         }
@@ -236,12 +235,13 @@ public final class TurnLedger {
         Shares shares = new Shares(appsInFlight);
         ofPresentJobs.forEach((app, turns) -> {
             Applied measured = measure(turns, app.inFlight(), turns.getLast().placeInApp, now);
-            app.window.adjust(measured, replicas.target(shares.headroomOf(app)), replicas.delayByBacklog(), now);
-
+            Target target = replicas.target(shares.headroomOf(app));
+            app.window.adjust(measured, target, replicas.delayByBacklog(measured.runTime()), now);
             app.turnCost = Math.min(app.turnCost, measured.delay() / Math.max(1, measured.queued() - 1));
         });
         Applied all = measure(applied, inFlight() + applied.size(), applied.getLast().placeInStore, now);
-        storeWindow.adjust(all, replicas.target(Shares.STORE_HEADROOM), replicas.delayByBacklog(), now);
+        storeWindow.adjust(all, replicas.target(Shares.STORE_HEADROOM), replicas.delayByBacklog(all.runTime()), now);
+        replicas.forgetPeakOfBacklog();
     }
 
     private Applied measure(List<EndedTurn> turns, int inFlight, int queued, double now) {

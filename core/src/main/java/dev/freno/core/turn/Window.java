@@ -78,9 +78,11 @@ final class Window {
 
     /** @param delayByBacklog shows a queue earlier than the delay of a turn that has committed long before its end */
     void adjust(Applied applied, Target target, double delayByBacklog, double now) {
+        // Such turns also appear to be applied all at once, even on a busy replica.
+        boolean hidesQueue = applied.runTime > target.delay() && target.showsQueue(delayByBacklog);
+        boolean hasCaughtUp = applied.hasCaughtUp() && !hidesQueue;
         // At the start, the backlog may rest on a speed that the replica has yet to disprove.
-        boolean ignoresBacklog = mode == Mode.STARTING || applied.hasCaughtUp();
-        double delay = ignoresBacklog ? applied.delay : Math.max(applied.delay, delayByBacklog);
+        double delay = mode == Mode.STARTING || hasCaughtUp ? applied.delay : Math.max(applied.delay, delayByBacklog);
         busyUntil = target.extendBusyPeriod(busyUntil, delay, now);
         if (now < busyUntil) {
             mode = Mode.HOLDING;
@@ -95,7 +97,7 @@ final class Window {
             double gain = Math.min(1, applied.turns / size) / (applied.chunkTime < provenChunkTime ? 4 : 1);
             provenChunkTime += gain * (applied.chunkTime - provenChunkTime);
         }
-        size = Math.max(1, nextSize(applied, delay, target));
+        size = Math.max(1, nextSize(applied, delay, target, hasCaughtUp));
         double roundTime = applied.runTime + Math.min(delay, targetDelay);
         pacer.spreadGrants(size, mode == Mode.STARTING ? applied.runTime / MAX_GROWTH : roundTime, applied.runTime);
     }
@@ -104,11 +106,11 @@ final class Window {
      * Moves towards the size at which the delay would have met the target: the rate at which turns were applied, times
      * the wanted time in flight (Little's law).
      */
-    private double nextSize(Applied applied, double delay, Target target) {
+    private double nextSize(Applied applied, double delay, Target target, boolean hasCaughtUp) {
         double wanted = applied.queued / delay * (applied.runTime + targetDelay);
         double useLimit = MAX_GROWTH * applied.inFlight;
         // A replica that has caught up was idle for a part of the delay, so fewer turns would hardly shorten the delay.
-        if (delay > (applied.hasCaughtUp() ? target.probingDelay() : targetDelay)) {
+        if (delay > (hasCaughtUp ? target.probingDelay() : targetDelay)) {
             return size - Math.max(0, size - wanted) * applied.turns / applied.inFlight;
         }
         if (size > useLimit) {
@@ -121,7 +123,7 @@ final class Window {
         }
         // The effect of further long turns shows only when they write, so their window grows more slowly.
         double growth = applied.turns
-                * (mode == Mode.HOLDING && !applied.hasCaughtUp() ? GROWTH_WHILE_HOLDING : 1)
+                * (mode == Mode.HOLDING && !hasCaughtUp ? GROWTH_WHILE_HOLDING : 1)
                 * Math.min(1, (mode == Mode.HOLDING ? 1 : MAX_GROWTH) * targetDelay / applied.runTime);
         return Math.clamp(wanted, size, Math.min(size + growth, useLimit));
     }

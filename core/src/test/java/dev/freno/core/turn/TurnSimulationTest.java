@@ -244,8 +244,8 @@ class TurnSimulationTest {
             workers, chunk, compute, lag
             64,      0.05,  0.3,     1
             200,     0.02,  1,       1
-            32,      0.1,   0.5,     2
-            32,      0.1,   1,       2
+            32,      0.1,   0.5,     1
+            32,      0.1,   1,       1
             """)
     void workersThatComputeBetweenChunksDoNotWriteInBursts(int workers, double chunk, double computeTime, double lag) {
         // The replica had applied most of a burst before its turns ended, so the window grew and the bursts recurred.

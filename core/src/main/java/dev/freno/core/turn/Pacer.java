@@ -18,6 +18,9 @@ final class Pacer {
     /** The grants that are due within such a period come together at its start. */
     private static final double GROUP_SECONDS = 0.1;
 
+    /** A group spans at most this many run times, which limits the harm if all of its chunks are unexpectedly heavy. */
+    private static final double MAX_OVERLAP = 5;
+
     /** Longer turns overlap anyway. Their groups only make up for the time between two runs of the node's timer. */
     private static final double MIN_GROUP_SECONDS = 0.02;
 
@@ -26,9 +29,12 @@ final class Pacer {
     private double groupEndsAt = Double.NEGATIVE_INFINITY;
     private double nextGrantAt = Double.NEGATIVE_INFINITY;
 
-    void spreadGrants(double turns, double seconds, double runTime) {
+    void spreadGrants(double turns, double seconds, double runTime, Target target) {
         spacing = Math.min(seconds / (PACE * turns), MAX_IDLE_PAUSE);
-        groupSeconds = runTime < GROUP_SECONDS ? GROUP_SECONDS : MIN_GROUP_SECONDS;
+        // Groups are shorter if the threshold exceeds the usual delay by less than a second.
+        double longest = GROUP_SECONDS * Math.min(1, target.threshold() - target.usualDelay());
+        double wanted = runTime < longest ? Math.min(longest, MAX_OVERLAP * runTime) : 0;
+        groupSeconds = Math.max(wanted, MIN_GROUP_SECONDS);
     }
 
     boolean isGrantDue(double now) {

@@ -98,8 +98,9 @@ final class Window {
             provenChunkTime += gain * (applied.chunkTime - provenChunkTime);
         }
         size = Math.max(1, nextSize(applied, delay, target, hasCaughtUp));
-        double roundTime = applied.runTime + Math.min(delay, targetDelay);
-        pacer.spreadGrants(size, mode == Mode.STARTING ? applied.runTime / MAX_GROWTH : roundTime, applied.runTime);
+        double roundTime =
+                mode == Mode.STARTING ? applied.runTime / MAX_GROWTH : applied.runTime + Math.min(delay, targetDelay);
+        pacer.spreadGrants(size, roundTime, applied.runTime, target);
     }
 
     /**

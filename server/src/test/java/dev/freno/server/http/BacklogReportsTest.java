@@ -9,6 +9,7 @@ import dev.freno.core.store.TurnSettings;
 import dev.freno.server.OpenApiDocument;
 import dev.freno.server.counters.WaitMeter;
 import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,23 @@ class BacklogReportsTest {
         store.awaitWaitingWorkers(1);
 
         assertThat(node.get(EXPLAIN).body()).contains("\"Waiting\":1,\"Limit\":\"REPLICA\"");
+    }
+
+    @Test
+    void backlogDoesNotFailAJobWhoseLongestWaitForATurnHasEnded() throws IOException {
+        // The client's last, plain check was refused, so normal pacing ended the job with an error.
+        store.recordBacklog(1);
+        assertThat(node.get(CHECK + "?worker=w1").body()).contains("NO_TURN");
+
+        assertThat(node.get(CHECK).status()).isEqualTo(200);
+        assertThat(node.get("/check/other/mysql/main1").body()).contains("THRESHOLD_AHEAD");
+
+        store.recordLag(2 * StoreWithTurns.THRESHOLD);
+        assertThat(node.get(CHECK).body()).contains("THRESHOLD_EXCEEDED");
+
+        store.recordLag(0);
+        node.moments.advance(Duration.ofSeconds(1));
+        assertThat(node.get(CHECK).body()).contains("THRESHOLD_AHEAD");
     }
 
     @Test

@@ -286,6 +286,13 @@ public final class Checker {
         CheckInputs evidence =
                 collectDecisionInputs(request, store, store == null ? null : store.state(), Map.of(), now);
         CheckVerdict verdict = decide(request, evidence, draw);
+        if (store != null && verdict.reason() == CheckReason.THRESHOLD_AHEAD) {
+            // After its longest wait for a turn, a client sends a plain check, and fails its job if that is refused.
+            CheckRequest ofWorker = request.withOrigin(CheckRequest.CheckOrigin.WORKER);
+            if (store.turns().hasJustLackedTurn(ofWorker, now.nanos())) {
+                verdict = decide(ofWorker, evidence, draw);
+            }
+        }
         if (store != null) {
             blockLowPriorityChecks(store, request, verdict, now);
         }

@@ -10,7 +10,6 @@ import dev.freno.core.turn.TurnLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -53,7 +53,7 @@ public final class TurnQueue {
 
     private final TurnLedger ledger = new TurnLedger();
     /** One entry for each distinct check, because priorities and the names of a fallback store have their own rules. */
-    private final Map<CheckRequest, App> apps = new HashMap<>();
+    private final Map<CheckRequest, App> apps = new ConcurrentHashMap<>();
 
     /** The apps that have waiting workers. */
     private final NavigableSet<App> rotation = new TreeSet<>(Comparator.comparingLong(app -> app.place));
@@ -104,6 +104,8 @@ public final class TurnQueue {
         long granted;
         TurnLimit limit = TurnLimit.NONE;
         long limitedNanos = LONG_AGO;
+        /** When a worker of this app last received {@code NO_TURN}. */
+        volatile long lackedTurnNanos = LONG_AGO;
 
         App(CheckRequest check, long place) {
             this.place = place;
@@ -298,6 +300,9 @@ public final class TurnQueue {
         boolean mayWait = givesTurns() && mayLeadToTurn(verdict);
         TurnAnswer answer =
                 mayWait && verdict.isAllowed() ? new TurnAnswer.NoTurn(verdict) : new TurnAnswer.Plain(verdict);
+        if (answer instanceof TurnAnswer.NoTurn && app.hasEndedWait(store.nowNanos)) {
+            app.lackedTurnNanos = store.nowNanos;
+        }
         answerWaiters(app, waiter -> !mayWait || waiter.hasEnded(store.nowNanos), answer, replies);
     }
 
@@ -324,6 +329,12 @@ public final class TurnQueue {
         return verdict.reason() == CheckReason.OK
                 || verdict.reason() == CheckReason.APP_DENIED
                 || Decision.mayPassAfterWaiting(verdict);
+    }
+
+    /** Returns whether a worker with this check has just waited in vain for a turn. Takes no lock. */
+    public boolean hasJustLackedTurn(CheckRequest check, long nowNanos) {
+        App app = apps.get(check);
+        return app != null && nowNanos - app.lackedTurnNanos < RECENT_NANOS;
     }
 
     /** Records that a plain check was allowed. Takes no lock, and writes to memory only while the store has workers. */

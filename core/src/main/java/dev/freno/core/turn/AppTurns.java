@@ -82,7 +82,7 @@ public final class AppTurns {
     void reset(double now) {
         window = new Window();
         turnCost = Double.POSITIVE_INFINITY;
-        // That workers never end their turns is remembered, because learning it again takes seconds.
+        // An app whose workers never end their turns keeps its short timeout, which took over a second to learn.
         if (timeout.meanRunTime() > 0) {
             timeout = new TurnTimeout();
         }

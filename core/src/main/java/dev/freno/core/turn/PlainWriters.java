@@ -25,7 +25,7 @@ final class PlainWriters {
             return;
         }
         if (now - overshootAt >= threshold / 4) {
-            // A new overshoot begins. Until it ends, the previous one shows better how high it will get.
+            // A new overshoot begins. Its peak is not known yet, so the previous peak serves as an estimate.
             previousPeakLag = now < matchUntil ? peakLag : 0;
             peakLag = 0;
             turnsBeforePeak = inFlight;

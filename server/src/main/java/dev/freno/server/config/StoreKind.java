@@ -91,7 +91,7 @@ public interface StoreKind {
             ALWAYS,
             /** The metric refuses writes only if a threshold is configured, because no default suits every server. */
             WITH_THRESHOLD,
-            /** Unless the metric has a threshold of its own, it leaves its job to {@code Foresight}, if that is on. */
+            /** The metric refuses writes if it has a threshold of its own, or if the store has no {@code Foresight}. */
             WITHOUT_FORESIGHT,
             NEVER
         }

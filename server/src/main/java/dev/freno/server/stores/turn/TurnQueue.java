@@ -138,7 +138,8 @@ public final class TurnQueue {
             Waiter waiter = new Waiter(keptPlace == null ? nextPlace++ : keptPlace, worker, untilNanos, answer);
             if (waiting < MAX_WAITING && makeRoomForApp(check, store.nowNanos)) {
                 App app = apps.computeIfAbsent(check, _ -> new App(check, nextPlace++));
-                // An app keeps its place, too, or it could starve when one rotation takes longer than a wait.
+                // If a worker asks again after NO_TURN, its app keeps its place in the rotation. Otherwise the app
+                // would never reach the front while one rotation takes longer than a wait.
                 if (app.waiters.isEmpty() && keptPlace == null) {
                     app.place = nextPlace++;
                 }

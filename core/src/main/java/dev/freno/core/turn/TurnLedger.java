@@ -126,12 +126,29 @@ public final class TurnLedger {
             return;
         }
         AppTurns app = turn.app();
+        if (app.timeout.meanRunTime() == 0 && app.timeout.isLenient(now)) {
+            resumeTimedOutTurns(app);
+        }
         app.recordEnd(turn, isReported, now);
         if (app.running.remove(turn)) {
             running--;
         }
         // A turn that has timed out is in flight again, because its chunk may have committed only now.
         awaitReplicas(turn, now - turn.grantedAt(), now);
+    }
+
+    /**
+     * Corrects the guess that an app's workers never end their turns: they are only slow. Their sessions on the primary
+     * were counted as the application's.
+     */
+    private void resumeTimedOutTurns(AppTurns app) {
+        running -= app.running.size();
+        app.running.clear();
+        openTurns.values().stream()
+                .filter(turn -> turn.app() == app && turn.grantedAt() >= app.resetAt)
+                .forEach(app.running::add);
+        running += app.running.size();
+        primary.reset();
     }
 
     /** Ends a turn without its worker. The turn's length shows nothing then, because the worker may have exited. */

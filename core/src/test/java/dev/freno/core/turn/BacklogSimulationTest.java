@@ -98,6 +98,13 @@ class BacklogSimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1.5", "2"})
+    void slowQueriesOfAJobAreNotTakenForTheApplicationsSessions(double queryTime) {
+        // The primary's limit fell to one turn, and the following standstill released all workers at once.
+        assertLagAndSpeed(1.5, 0.7, store -> addJob(store, Gate.WAIT, 64, queryTime, (_, _) -> 1e5));
+    }
+
+    @ParameterizedTest
     @CsvSource({"WAIT, 1", "GEM, 1.5"})
     void jobYieldsToAnApplicationThatGetsBusier(Gate gate, double lag) {
         assertLagAndSpeed(lag, 0.7, store -> {

@@ -57,10 +57,18 @@ public final class AppTurns {
      * app that pauses often is reset only now and then.
      */
     boolean mayBeNewJob(double usualDelay, double now) {
-        double round = MIN_PAUSE + usualDelay + 1.5 * timeout.meanRunTime();
-        boolean isIdle = now - activeAt > Math.max(IDLE_SECONDS, round);
+        return now - activeAt > Math.max(IDLE_SECONDS, roundTime(usualDelay)) || hasPausedRarely(usualDelay, now);
+    }
+
+    /** Returns whether the app has paused for more than a round, and has not been reset for many rounds. */
+    boolean hasPausedRarely(double usualDelay, double now) {
+        double round = roundTime(usualDelay);
         boolean hasPaused = !isWaiting && timeout.meanRunTime() > 0 && now - activeAt > round;
-        return isIdle || (hasPaused && now - resetAt > ROUNDS_PER_RESET * round);
+        return hasPaused && now - resetAt > ROUNDS_PER_RESET * round;
+    }
+
+    private double roundTime(double usualDelay) {
+        return MIN_PAUSE + usualDelay + 1.5 * timeout.meanRunTime();
     }
 
     int inFlight() {

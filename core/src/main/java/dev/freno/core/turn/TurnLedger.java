@@ -126,6 +126,12 @@ public final class TurnLedger {
             return;
         }
         AppTurns app = turn.app();
+        // The idle threads of a pool may be starting another job. If the replicas have kept up, a reset is too costly.
+        boolean wasIdle = !isReported && !app.running.contains(turn);
+        if (wasIdle && isSaturated(app.grantedAt) && app.hasPausedRarely(replicas.usualDelay(), now)) {
+            resetApp(app, now);
+            return;
+        }
         if (app.timeout.meanRunTime() == 0 && app.timeout.isLenient(now)) {
             resumeTimedOutTurns(app);
         }

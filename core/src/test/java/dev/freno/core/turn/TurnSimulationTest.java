@@ -100,6 +100,18 @@ class TurnSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 1", "4, 1", "4, 5"})
+    void nextJobOnTheSameThreadsStartsWithASmallWindow(double gap, double secondChunkFactor) {
+        // The threads ended their old turns by asking again, which hid the pause, and even enlarged the window.
+        assertLagAndSpeed(1, 0.7, store -> {
+            SimulatedApp app = store.addApp(32, 0.02);
+            app.pause = time -> time > 20 ? Math.max(0, 20 + gap - time) : 0;
+            app.chunkFactor = time -> time < 20 + gap ? 1 : secondChunkFactor;
+            store.slowness = time -> time > 20 && time < 20 + gap ? 0 : 1;
+        });
+    }
+
     @Test
     void jobAfterAShortJobAndALongGapStartsWithASmallWindow() {
         assertLagAndSpeed(1, 0.8, store -> {

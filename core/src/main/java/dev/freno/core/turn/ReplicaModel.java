@@ -115,7 +115,9 @@ final class ReplicaModel {
             return isUnlimited ? MAX_REUSE : REUSE_OF_ROOM / MAX_REUSE_DIVISOR;
         }
         double byBacklog = REUSE_OF_ROOM * threshold * (1 - backlogFill) / Math.min(running, MAX_REUSE_DIVISOR);
-        double byWindow = isUnlimited ? MAX_REUSE : REUSE_PER_TURN * (window.size() - Window.INITIAL_SIZE);
+        // The turns that are only on their way to a distant replica do not show that turns are cheap.
+        double queuedTurns = (window.size() - Window.INITIAL_SIZE) * Math.max(0, 1 - usualDelay() / threshold);
+        double byWindow = isUnlimited ? MAX_REUSE : REUSE_PER_TURN * queuedTurns;
         return Math.clamp(Math.min(Math.min(byBacklog, byWindow), threshold - lag), 0, MAX_REUSE);
     }
 }

@@ -364,6 +364,16 @@ class TurnSimulationTest {
     }
 
     @Test
+    void reuseLeavesRoomForTheDistanceOfAReplica() {
+        // From a certain window on, each turn covered two chunks, and the lag passed the threshold.
+        assertLagAndSpeed(1, 0.8, store -> {
+            store.addApp(32, 0.02).reusesTurns = true;
+            store.distance = _ -> 0.6;
+            store.chunkJitter = 0.02;
+        });
+    }
+
+    @Test
     void slowFirstChunkDoesNotSpaceOutTheQuickOnes() {
         assertLagAndSpeed(1, 0.9, store -> {
             store.addApp(1, 0.05).chunkFactor = time -> time < 1 ? 160 : 1;

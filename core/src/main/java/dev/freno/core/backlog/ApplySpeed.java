@@ -29,7 +29,7 @@ public final class ApplySpeed {
     private double behindAt = Double.NEGATIVE_INFINITY;
     private double confirmedAt = Double.NEGATIVE_INFINITY;
 
-    private record Step(double bytes, double busyTime) {}
+    private record Step(double bytes, double busyTime, double queueTime) {}
 
     public double bytesPerSecond(double now) {
         return now - confirmedAt > MEMORY ? ASSUMED : bytesPerSecond;
@@ -44,7 +44,7 @@ public final class ApplySpeed {
      * @param isBehind whether the replica certainly still has a queue of writes
      */
     public void recordStep(double bytes, double busyTime, double queueTime, boolean isBehind, double now) {
-        steps.addFirst(new Step(bytes, busyTime));
+        steps.addFirst(new Step(bytes, busyTime, queueTime));
         if (steps.size() > MAX_STEPS) {
             steps.removeLast();
         }
@@ -67,10 +67,12 @@ public final class ApplySpeed {
         double bytes = 0;
         double busyTime = 0;
         double best = 0;
+        double span = seconds;
         for (Step step : steps) {
             bytes += step.bytes;
             busyTime += step.busyTime;
-            best = Math.max(best, bytes / Math.max(busyTime, seconds));
+            span = Math.max(span, Math.max(busyTime, step.queueTime));
+            best = Math.max(best, bytes / span);
             if (busyTime >= seconds) {
                 break;
             }

@@ -57,6 +57,7 @@ class BacklogEstimatorTest {
         estimator.recordWrite(1e3, now + 1.05);
         now += 1.1;
         estimator.recordProgress(now, now);
+        write(0.1, 1e3, 1);
 
         assertThat(afterBurst(2e6).seconds()).isCloseTo(1, withinPercentage(15));
     }

@@ -132,10 +132,11 @@ public final class TurnLedger {
             resetApp(app, now);
             return;
         }
-        if (app.timeout.meanRunTime() == 0 && app.timeout.isLenient(now)) {
-            resumeTimedOutTurns(app);
-        }
+        boolean wasPresumedGone = app.timeout.meanRunTime() == 0 && app.timeout.isLenient(now);
         app.recordEnd(turn, isReported, now);
+        if (wasPresumedGone) {
+            resumeTimedOutTurns(app, now);
+        }
         if (app.running.remove(turn)) {
             running--;
         }
@@ -147,11 +148,12 @@ public final class TurnLedger {
      * Corrects the guess that an app's workers never end their turns: they are only slow. Their sessions on the primary
      * were counted as the application's.
      */
-    private void resumeTimedOutTurns(AppTurns app) {
+    private void resumeTimedOutTurns(AppTurns app, double now) {
+        double since = Math.max(app.resetAt, now - app.timeout.seconds(now));
         running -= app.running.size();
         app.running.clear();
         openTurns.values().stream()
-                .filter(turn -> turn.app() == app && turn.grantedAt() >= app.resetAt)
+                .filter(turn -> turn.app() == app && turn.grantedAt() >= since)
                 .forEach(app.running::add);
         running += app.running.size();
         primary.reset();

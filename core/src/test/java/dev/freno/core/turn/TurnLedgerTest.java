@@ -33,6 +33,19 @@ class TurnLedgerTest {
         assertThat(ledger.inFlight()).isZero();
     }
 
+    @Test
+    void firstWorkerThatReturnsRevivesOnlyRecentTurns() {
+        // Each worker that had exited since the job's start counted as running again.
+        for (int second = 0; second < 100; second += 2) {
+            ledger.expireTurns(second);
+            ledger.grantTurn(app, "w" + second, false, second);
+        }
+
+        ledger.endTurn("w98", true, 99);
+
+        assertThat(app.runningTurns()).isOne();
+    }
+
     /** Returns the chunks of 50 ms that one worker starts from second 250 to 260, at a threshold of 60 s. */
     private int countChunks(DoubleUnaryOperator lagByTime) {
         int chunks = 0;

@@ -72,7 +72,7 @@ public final class BacklogEstimator {
             releasedUntil = appliedUntil;
             releaseWrites(appliedUntil, now);
         }
-        isOverdue = !unapplied.isEmpty() && now > nextStepDueAt(now);
+        isOverdue = !unapplied.isEmpty() && now > nextStepDueAt();
 
         double lag = now - appliedUntil;
         boolean holdsInVain = estimate(now).isFull() && lag < threshold && lag > heldLag - noise;
@@ -81,14 +81,14 @@ public final class BacklogEstimator {
     }
 
     /** Bytes are not cost: a small statement can keep the replica busy for long. So jobs also wait for a late step. */
-    private double nextStepDueAt(double now) {
+    private double nextStepDueAt() {
         double oldestAt = unapplied.element().countedAt;
         double bytesOfStep = unapplied.stream()
                 .takeWhile(write -> write.countedAt <= oldestAt + usualStep.seconds() + noise / 2)
                 .mapToDouble(Write::bytes)
                 .sum();
         double beganAt = Math.max(progressAt, oldestAt + usualDelay.seconds());
-        return beganAt + longestStep() + bytesOfStep / speed.bytesPerSecond(now) + noise;
+        return beganAt + longestStep() + bytesOfStep / speed.bytesPerSecond(oldestAt) + noise;
     }
 
     private double longestStep() {

@@ -81,6 +81,19 @@ class BacklogEstimatorTest {
     }
 
     @Test
+    void stalledReplicaHoldsJobsAlsoAfterItsSpeedIsForgotten() {
+        // The queue had drained at the measured speed, but the next step was then expected at the assumed speed.
+        BacklogEstimator stalled = new BacklogEstimator(new InstanceKey("db2", 3306), 60);
+        stalled.recordWrite(4e6, 0);
+        stalled.recordProgress(0.5, 0.5);
+        stalled.recordWrite(160e6, 1);
+
+        stalled.recordProgress(0.5, 40);
+
+        assertThat(stalled.estimate(40).isFull()).isTrue();
+    }
+
+    @Test
     void jitterOfARareHeartbeatDoesNotMakeTheNextBeatOverdue() {
         // A reading that was 3 ms younger counted as a step, so half a second without a step held the jobs.
         for (int step = 1; step <= 1000; step++) {

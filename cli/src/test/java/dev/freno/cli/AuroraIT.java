@@ -1,11 +1,9 @@
 package dev.freno.cli;
 
 import static dev.freno.cli.ServedDatabase.PASSWORD;
-import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.DatabaseServer;
-import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
@@ -97,12 +95,7 @@ class AuroraIT {
     private void waitsForReaders(ServedDatabase freno, DatabaseServer writer, String url, String table) {
         writer.execute("update aurora.instances set millis = 30000 where server_id = 'db2'");
         freno.awaitRefusalAndNoApproval("THRESHOLD_EXCEEDED", "reader.db2");
-        // On a slow machine, a job's run time can be over before its first check.
-        String output = eventually(
-                "a job that has waited",
-                Eventually.DEFAULT_TIMEOUT,
-                () -> runShortJob(url),
-                printed -> printed.contains("reader.db2 is 30 s behind") || printed.contains("Done"));
+        String output = HeldJob.runUntilItReports("reader.db2 is 30 s behind", runTime -> startJob(url, runTime));
         assertThat(output).contains("Watching replica reader.db2");
         assertThat(writer.queryLong("select count(*) from " + table)).isOne();
         writer.execute("update aurora.instances set millis = 20 where server_id = 'db2'");
@@ -122,20 +115,13 @@ class AuroraIT {
     }
 
     private void refusesToStart(String url) {
-        try (FrenoProcess job = startShortJob(url)) {
+        try (FrenoProcess job = startJob(url, "--run-time=2s")) {
             assertThat(job.awaitExit()).isOne();
             assertThat(job.err()).contains("is an Aurora instance, and freno cannot list its readers");
         }
     }
 
-    private String runShortJob(String url) {
-        try (FrenoProcess job = startShortJob(url)) {
-            var _ = job.awaitExit();
-            return job.out() + job.err();
-        }
-    }
-
-    private FrenoProcess startShortJob(String url) {
-        return ServedDatabase.startFreno(home, "change", "--database", url, "--run-time", "2s", PURGE);
+    private FrenoProcess startJob(String url, String runTimeFlag) {
+        return ServedDatabase.startFreno(home, "change", "--database", url, runTimeFlag, PURGE);
     }
 }

@@ -98,10 +98,17 @@ class ChangePostgresIT {
         int rows = 60_000;
         growTableTo(rows);
         lab.standby(0).pauseReplay();
-        try (FrenoProcess job = change(
-                directory, "--max-lag=100ms", "--run-time=5s", "--chunk-time=1ms", "--delete-from=t", "--where=old")) {
-            assertThat(job.awaitExit()).as(job.err()).isZero();
-            assertThat(job.out()).contains("Watching replica ", "Stopped at ", "Held for ");
+        try {
+            String output = HeldJob.runUntilItReports(
+                    "Held for ",
+                    runTime -> change(
+                            directory,
+                            "--max-lag=100ms",
+                            runTime,
+                            "--chunk-time=1ms",
+                            "--delete-from=t",
+                            "--where=old"));
+            assertThat(output).contains("Watching replica ", "Stopped at ");
             assertThat(count("old")).isPositive();
         } finally {
             lab.standby(0).resumeReplay();

@@ -7,10 +7,10 @@ final class ReplicaModel {
     /** The longest reuse of a turn. A pause must reach each worker within a quarter of a second. */
     private static final double MAX_REUSE = 0.15;
 
-    /** The running turns divide this share of the room below the threshold, because their next chunks may be heavy. */
+    /** A turn is reused for only this share of the room below the threshold, because its next chunks may be heavy. */
     private static final double REUSE_OF_ROOM = 0.05;
 
-    /** Each of many turns is still reused for half as long as a single turn, or loops over rows would crawl. */
+    /** The turns of an app that is held back divide that share, but by no more than this, or loops over rows would crawl. */
     private static final int MAX_REUSE_DIVISOR = 2;
 
     /** The reuse time for each turn that a window has grown by, since a small window shows that turns are costly. */
@@ -114,7 +114,8 @@ final class ReplicaModel {
         if (!isMeasured) {
             return isUnlimited ? MAX_REUSE : REUSE_OF_ROOM / MAX_REUSE_DIVISOR;
         }
-        double byBacklog = REUSE_OF_ROOM * threshold * (1 - backlogFill) / Math.min(running, MAX_REUSE_DIVISOR);
+        int divisor = isUnlimited ? 1 : Math.min(running, MAX_REUSE_DIVISOR);
+        double byBacklog = REUSE_OF_ROOM * threshold * (1 - backlogFill) / divisor;
         // The turns that are only on their way to a distant replica do not show that turns are cheap.
         double queuedTurns = (window.size() - Window.INITIAL_SIZE) * Math.max(0, 1 - usualDelay() / threshold);
         double byWindow = isUnlimited ? MAX_REUSE : REUSE_PER_TURN * queuedTurns;

@@ -201,6 +201,17 @@ class TurnLedgerTest {
         assertThat(reuseTimeAt(0.995, 0)).isLessThan(0.0051);
     }
 
+    @Test
+    void manyWorkersReuseTheirTurnsAsLongAsOneWorkerUnlessTheyAreHeldBack() {
+        // On a healthy store, further requests cost 16 workers a fifth of their speed.
+        double ofOneWorker = reuseTimeAt(0, 0);
+
+        for (int worker = 2; worker <= 16; worker++) {
+            assertThat(ledger.grantTurn(app, "w" + worker, true, 0)).isEqualTo(ofOneWorker);
+        }
+        assertThat(ledger.grantTurn(app, "w17", false, 0)).isLessThan(ofOneWorker);
+    }
+
     private double reuseTimeAt(double lag, double backlogFill) {
         ledger.recordLag(lag, 1, backlogFill, 0);
         return ledger.grantTurn(app, "w1", true, 0);

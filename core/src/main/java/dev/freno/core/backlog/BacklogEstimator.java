@@ -18,6 +18,9 @@ public final class BacklogEstimator {
     /** A delay that exceeds the usual delay by up to this share of the threshold can be an error of measurement. */
     private static final double NOISE = 0.2;
 
+    /** The share of the usual delay, less one write's time to apply, that counts as transit. The rest may be work. */
+    private static final double TRANSIT = 0.66;
+
     private static final double MIN_STEP = 0.02;
 
     private final InstanceKey host;
@@ -98,13 +101,16 @@ public final class BacklogEstimator {
     private void releaseWrites(double appliedUntil, double now) {
         double oldestAt = unapplied.element().countedAt;
         double newestAt = oldestAt;
-        double busyTime = now - Math.max(progressAt, oldestAt);
         double bytes = 0;
+        double largestWrite = 0;
         while (!unapplied.isEmpty() && unapplied.element().countedAt <= appliedUntil) {
-            newestAt = unapplied.element().countedAt;
-            bytes += unapplied.remove().bytes;
+            Write write = unapplied.remove();
+            newestAt = write.countedAt;
+            bytes += write.bytes;
+            largestWrite = Math.max(largestWrite, write.bytes);
         }
         unappliedBytes -= bytes;
+        double busyTime = now - Math.max(progressAt, estimateArrival(oldestAt, largestWrite, now));
         usualStep.record(now - progressAt, threshold, now);
         progressAt = now;
 
@@ -127,6 +133,12 @@ public final class BacklogEstimator {
         }
         queueEmptyAt = newestAt + queuedFor;
         unapplied.forEach(write -> enqueue(write.bytes, write.countedAt));
+    }
+
+    /** A distant replica is idle while writes are on their way, so that time must not lower its speed. */
+    private double estimateArrival(double writtenAt, double bytes, double now) {
+        double delay = Math.min(now - writtenAt, usualDelay.seconds());
+        return writtenAt + TRANSIT * Math.max(0, delay - bytes / speed.bytesPerSecond(now));
     }
 
     public Backlog estimate(double now) {

@@ -139,6 +139,7 @@ class BacklogSimulationTest {
             GEM,   16,      200,   0,        0.3,  0,           0.9
             GEM,   16,      2e4,   0,        0.3,  1e4,         0.9
             GHOST, 1,       2e5,   0,        0.3,  0,           0.9
+            GEM,   4,       2e5,   0.3,      0.3,  0,           0.85
             """)
     void jobIsNotHeldForWhatWaitingWouldNotRemove(
             Gate gate, int workers, double bytes, double distance, double step, double applicationBytes, double speed) {

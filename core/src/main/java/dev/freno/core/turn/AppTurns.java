@@ -57,11 +57,11 @@ public final class AppTurns {
      * app that pauses often is reset only now and then.
      */
     boolean mayBeNewJob(double usualDelay, double now) {
-        return now - activeAt > Math.max(IDLE_SECONDS, roundTime(usualDelay)) || hasPausedRarely(usualDelay, now);
+        return now - activeAt > Math.max(IDLE_SECONDS, roundTime(usualDelay)) || isResetDueAfterPause(usualDelay, now);
     }
 
     /** Returns whether the app has paused for more than a round, and has not been reset for many rounds. */
-    boolean hasPausedRarely(double usualDelay, double now) {
+    boolean isResetDueAfterPause(double usualDelay, double now) {
         double round = roundTime(usualDelay);
         boolean hasPaused = !isWaiting && timeout.meanRunTime() > 0 && now - activeAt > round;
         return hasPaused && now - resetAt > ROUNDS_PER_RESET * round;

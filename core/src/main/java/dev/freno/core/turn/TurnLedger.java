@@ -126,9 +126,10 @@ public final class TurnLedger {
             return;
         }
         AppTurns app = turn.app();
-        // The idle threads of a pool may be starting another job. If the replicas have kept up, a reset is too costly.
+        // After a pause, the threads of a pool may be starting a job with heavier chunks. A reset costs speed, so it
+        // applies only if the replicas had limited the earlier job.
         boolean wasIdle = !isReported && !app.running.contains(turn);
-        if (wasIdle && isSaturated(app.grantedAt) && app.hasPausedRarely(replicas.usualDelay(), now)) {
+        if (wasIdle && isSaturated(app.grantedAt) && app.isResetDueAfterPause(replicas.usualDelay(), now)) {
             resetApp(app, now);
             return;
         }

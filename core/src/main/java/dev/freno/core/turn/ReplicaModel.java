@@ -116,8 +116,8 @@ final class ReplicaModel {
         }
         int divisor = isUnlimited ? 1 : Math.min(running, MAX_REUSE_DIVISOR);
         double byBacklog = REUSE_OF_ROOM * threshold * (1 - backlogFill) / divisor;
-        // The turns that are only on their way to a distant replica do not show that turns are cheap.
-        double queuedTurns = (window.size() - Window.INITIAL_SIZE) * Math.max(0, 1 - usualDelay() / threshold);
+        // A distant replica needs a large window even for costly turns, so the turns in transit do not count.
+        double queuedTurns = (window.steadySize() - Window.INITIAL_SIZE) * Math.max(0, 1 - usualDelay() / threshold);
         double byWindow = isUnlimited ? MAX_REUSE : REUSE_PER_TURN * queuedTurns;
         return Math.clamp(Math.min(Math.min(byBacklog, byWindow), threshold - lag), 0, MAX_REUSE);
     }

@@ -178,6 +178,17 @@ class BacklogSimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0.008, true", "0.016, true", "0.016, false"})
+    void reuseDoesNotMultiplyTheGrowthOfAWindow(double chunk, boolean hasByteCounts) {
+        assertLagAndSpeed(hasByteCounts ? 1 : 1.2, 0.9, store -> {
+            addJob(store, Gate.WAIT, 16, chunk, (_, _) -> 5e4);
+            store.isPrimaryQuiet = true;
+            store.replicaStep = 0.3;
+            store.hasByteCounts = hasByteCounts;
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"0, 4", "15, 1.5"})
     void smallSlowStatementsAreHeldToo(double measureLagFrom, double lag) {
         assertLagAndSpeed(lag, 0.8, store -> {

@@ -39,6 +39,9 @@ final class SimulatedStore {
     /** Whether speeds and shares are measured in bytes, and not in the chunks' time on the primary. */
     boolean isWorkInBytes;
 
+    /** Whether the node can count the bytes that the primary writes. */
+    boolean hasByteCounts = true;
+
     boolean hasForesight;
     double measureLagFrom;
     double measureWorkFrom;
@@ -121,7 +124,7 @@ final class SimulatedStore {
 
     /** The node counts bytes only while jobs ask. */
     private void countBytes() {
-        if (time.now > 0) {
+        if (hasByteCounts && time.now > 0) {
             backlog.recordWrite(uncountedBytes, time.clock());
             backlogFill = backlog.estimate(time.clock()).fill();
         }

@@ -84,7 +84,7 @@ final class ReplicaModel {
      * that it has caused is gone, so the recent peak counts. That peak includes the time to apply the turn's own chunk.
      */
     double delayByBacklog(double runTime) {
-        return runTime > target(Shares.APP_HEADROOM).delay() ? peakQueueTime : usualDelay() + queueTime();
+        return target(0).isLongTurn(runTime) ? peakQueueTime : usualDelay() + queueTime();
     }
 
     void forgetPeakOfBacklog() {
@@ -94,6 +94,10 @@ final class ReplicaModel {
     /** A full backlog takes half of the time between the usual delay and the threshold. */
     private double queueTime() {
         return target(Math.min(1, backlogFill / 2)).delay() - usualDelay();
+    }
+
+    double lag() {
+        return lag;
     }
 
     double usualDelay() {

@@ -23,6 +23,11 @@ record Target(double usualDelay, double threshold, double headroom) {
         return delay() + allowedQueue();
     }
 
+    /** Returns whether turns run for so long that a queue can come and go during one turn. */
+    boolean isLongTurn(double runTime) {
+        return runTime > usualDelay + threshold / 4;
+    }
+
     private double allowedQueue() {
         return headroom * Math.max(threshold - usualDelay, NOISE * threshold);
     }

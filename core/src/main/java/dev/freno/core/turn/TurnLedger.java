@@ -274,7 +274,7 @@ public final class TurnLedger {
         EndedTurn last = turns.getLast();
         double runTime = last.turn.app().timeout.expectedRunTime(now);
         double chunkTime = turns.stream().mapToDouble(EndedTurn::chunkTime).sum() / turns.size();
-        return new Applied(turns.size(), inFlight, queued, runTime, chunkTime, now - last.endedAt);
+        return new Applied(turns.size(), inFlight, queued, runTime, chunkTime, now - last.endedAt, replicas.lag());
     }
 
     /** Records that a check without a turn was allowed, whose client may now be writing. */

@@ -1,5 +1,7 @@
 package dev.freno.core.turn;
 
+import dev.freno.core.backlog.UsualDelay;
+
 /** A limit on the turns in flight, like TCP's congestion window. Each app has one, and the store one for all apps. */
 final class Window {
     private enum Mode {
@@ -44,11 +46,29 @@ final class Window {
      * @param queued the ended turns that were not yet applied when the last turn ended, including that turn
      * @param runTime for how long the app's turns usually run
      * @param chunkTime the mean time of one chunk in these turns; 0 if their workers never end a turn
+     * @param lag the age of the newest position or heartbeat that the replicas have applied
      */
-    record Applied(int turns, int inFlight, int queued, double runTime, double chunkTime, double delay) {
+    record Applied(int turns, int inFlight, int queued, double runTime, double chunkTime, double delay, double lag) {
         /** Returns whether a whole queue was applied at once, as at each beat of a rare heartbeat on an idle replica. */
         boolean hasCaughtUp() {
             return chunkTime > 0 && turns >= queued && turns >= 0.7 * inFlight;
+        }
+
+        /**
+         * Returns whether the turns have only waited for a rare heartbeat, which itself met no queue. The end of a burst
+         * looks the same, so a delay near the threshold always counts as a queue.
+         */
+        boolean hasAwaitedHeartbeat(Target target) {
+            boolean hasLagDropped = delay - lag > UsualDelay.RESOLUTION && !target.showsQueue(lag);
+            return chunkTime > 0 && turns >= queued && hasLagDropped && delay < target.probingDelay();
+        }
+
+        /** Returns the applied turns a second, if no backlog shows whether the chunks commit early or late in a turn. */
+        double rateWithoutBacklog() {
+            double sinceEnd = queued / delay;
+            return chunkTime > 0 && inFlight > INITIAL_SIZE
+                    ? Math.min(sinceEnd, inFlight / (runTime + delay))
+                    : sinceEnd;
         }
     }
 
@@ -90,39 +110,48 @@ final class Window {
 
     /** @param delayByBacklog shows a queue earlier than the delay of a turn that has committed long before its end */
     void adjust(Applied applied, Target target, double delayByBacklog, double now) {
-        // Such turns also appear to be applied all at once, even on a busy replica.
-        boolean hidesQueue = applied.runTime > target.delay() && target.showsQueue(delayByBacklog);
+        boolean isLong = target.isLongTurn(applied.runTime);
+        // Long turns can appear to be applied all at once, even on a busy replica.
+        boolean hidesQueue = isLong && target.showsQueue(delayByBacklog);
         boolean hasCaughtUp = applied.hasCaughtUp() && !hidesQueue;
         // At the start, the backlog may rest on a speed that the replica has yet to disprove.
         double delay = mode == Mode.STARTING || hasCaughtUp ? applied.delay : Math.max(applied.delay, delayByBacklog);
-        busyUntil = target.extendBusyPeriod(busyUntil, delay, now);
+        boolean wasIdle = isLong && !hidesQueue && applied.hasAwaitedHeartbeat(target);
+        busyUntil = target.extendBusyPeriod(busyUntil, wasIdle ? applied.lag : delay, now);
         if (now < busyUntil) {
             mode = Mode.HOLDING;
         } else if (mode == Mode.HOLDING) {
             mode = Mode.PROBING;
         }
         targetDelay = mode == Mode.HOLDING ? target.delay() : target.probingDelay();
+        recordChunkTime(applied, delay <= targetDelay);
+
+        double rate = isLong && delayByBacklog == 0 ? applied.rateWithoutBacklog() : applied.queued / delay;
+        size = Math.max(1, nextSize(applied, rate, delay, target, hasCaughtUp));
+        steadySize =
+                Math.min(size, steadySize + (size - steadySize) * Math.min(1, applied.turns / size) / STEADY_ROUNDS);
+
+        double roundTime =
+                mode == Mode.STARTING ? applied.runTime / MAX_GROWTH : applied.runTime + Math.min(delay, targetDelay);
+        pacer.spreadGrants(size, roundTime, applied.runTime, target);
+    }
+
+    private void recordChunkTime(Applied applied, boolean hasMetTarget) {
         if (provenChunkTime == 0) {
             provenChunkTime = applied.chunkTime;
-        } else if (delay <= targetDelay) {
+        } else if (hasMetTarget) {
             // Short chunks lower the average slowly, so a job that has both short and long chunks is not slowed.
             double gain = Math.min(1, applied.turns / size) / (applied.chunkTime < provenChunkTime ? 4 : 1);
             provenChunkTime += gain * (applied.chunkTime - provenChunkTime);
         }
-        size = Math.max(1, nextSize(applied, delay, target, hasCaughtUp));
-        steadySize =
-                Math.min(size, steadySize + (size - steadySize) * Math.min(1, applied.turns / size) / STEADY_ROUNDS);
-        double roundTime =
-                mode == Mode.STARTING ? applied.runTime / MAX_GROWTH : applied.runTime + Math.min(delay, targetDelay);
-        pacer.spreadGrants(size, roundTime, applied.runTime, target);
     }
 
     /**
      * Moves towards the size at which the delay would have met the target: the rate at which turns were applied, times
      * the wanted time in flight (Little's law).
      */
-    private double nextSize(Applied applied, double delay, Target target, boolean hasCaughtUp) {
-        double wanted = applied.queued / delay * (applied.runTime + targetDelay);
+    private double nextSize(Applied applied, double rate, double delay, Target target, boolean hasCaughtUp) {
+        double wanted = rate * (applied.runTime + targetDelay);
         double useLimit = MAX_GROWTH * applied.inFlight;
         // A replica that has caught up was idle for a part of the delay, so fewer turns would hardly shorten the delay.
         if (delay > (hasCaughtUp ? target.probingDelay() : targetDelay)) {

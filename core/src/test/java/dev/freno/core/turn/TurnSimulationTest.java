@@ -216,6 +216,18 @@ class TurnSimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1, 0.8, true", "2, 0.5, true", "2, 0.5, false"})
+    void rareHeartbeatsDoNotSlowAJobWithLongChunks(double chunk, double heartbeat, boolean hasByteCounts) {
+        // The wait for the next heartbeat counted as a queue, so the window hardly grew.
+        assertLagAndSpeed(1, 0.8, store -> {
+            store.addApp(16, chunk);
+            store.slowness = _ -> 0;
+            store.positionInterval = heartbeat;
+            store.hasByteCounts = hasByteCounts;
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, 0", "16, 0", "32, 1"})
     void workersThatNeverEndTheirTurnsAreLimitedButNotSlowed(int workers, double slowness) {
         assertLagAndSpeed(1, 0.9, store -> {
@@ -263,6 +275,15 @@ class TurnSimulationTest {
         // The replica had applied most of a burst before its turns ended, so the window grew and the bursts recurred.
         assertLagAndSpeed(lag, 0.8, store -> {
             store.addApp(workers, chunk).computeTime = computeTime;
+            store.measureLagFrom = 10;
+        });
+    }
+
+    @Test
+    void workersThatComputeBetweenChunksOvershootLittleWithoutByteCounts() {
+        assertLagAndSpeed(1.3, 0.8, store -> {
+            store.addApp(32, 0.1).computeTime = 0.5;
+            store.hasByteCounts = false;
             store.measureLagFrom = 10;
         });
     }

@@ -20,25 +20,34 @@ public final class ApplySpeed {
     /** A measurement that differs from the known speed by more than this factor shows another kind of writes. */
     private static final double MAX_SCATTER = 2.5;
 
+    /** After this many seconds without writes near the estimated speed, the next writes may be another job's. */
+    private static final double PAUSE = 1;
+
     private static final int MAX_STEPS = 100;
 
     /** The replica's latest steps of progress, newest first. */
     private final Deque<Step> steps = new ArrayDeque<>();
 
     private double bytesPerSecond = ASSUMED;
+    private double speedWhileBehind = ASSUMED;
     private double behindAt = Double.NEGATIVE_INFINITY;
     private double confirmedAt = Double.NEGATIVE_INFINITY;
 
     private record Step(double bytes, double busyTime, double queueTime) {}
 
     public double bytesPerSecond(double now) {
-        return now - confirmedAt > MEMORY ? ASSUMED : bytesPerSecond;
+        if (now - confirmedAt > MEMORY) {
+            return ASSUMED;
+        }
+        // One fast moment of a replica that has recently been behind shows little about the writes after a pause.
+        boolean isDoubtful = now - confirmedAt > PAUSE && now - behindAt < MEMORY;
+        return isDoubtful ? Math.min(bytesPerSecond, Math.max(ASSUMED, speedWhileBehind)) : bytesPerSecond;
     }
 
     /**
      * Records that the replica has applied further bytes.
      *
-     * @param busyTime the time since the previous step, or since the first of these bytes were written
+     * @param busyTime the time since the previous step, or since the first of these bytes have arrived
      * @param queueTime for how long the oldest of these bytes have queued. The replica's position advances only after a
      *     whole burst, so the speed is measured over at least that time
      * @param isBehind whether the replica certainly still has a queue of writes
@@ -59,6 +68,7 @@ public final class ApplySpeed {
         }
         if (isBehind) {
             behindAt = now;
+            speedWhileBehind = Math.min(before, bytesPerSecond);
         }
     }
 

@@ -189,6 +189,20 @@ class BacklogSimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"GEM, 16, 5e4, 2", "GHOST, 1, 2e5, 10"})
+    void nextJobDoesNotRelyOnOneFastMomentOfASlowReplica(Gate gate, int workers, double bytes, double gap) {
+        assertLagAndSpeed(1.7, 0.8, store -> {
+            addJob(store, Gate.WAIT, 16, 0.022, (_, _) -> 5e4).end = 8;
+            SimulatedApp cheapBurst = addJob(store, Gate.NONE, 8, 0.022, (_, _) -> 1e5);
+            cheapBurst.start = 9;
+            cheapBurst.end = 9.2;
+            addJob(store, gate, workers, 0.022, (_, _) -> bytes).start = 9 + gap;
+            store.bytesPerSecond = time -> time > 8.5 && time < 10 ? 1e8 : 2e6;
+            store.measureWorkFrom = 9 + gap;
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"0, 4", "15, 1.5"})
     void smallSlowStatementsAreHeldToo(double measureLagFrom, double lag) {
         assertLagAndSpeed(lag, 0.8, store -> {

@@ -119,10 +119,10 @@ final class ReplicaModel {
             return isUnlimited ? MAX_REUSE : REUSE_OF_ROOM / MAX_REUSE_DIVISOR;
         }
         int divisor = isUnlimited ? 1 : Math.min(running, MAX_REUSE_DIVISOR);
-        double byBacklog = REUSE_OF_ROOM * threshold * (1 - backlogFill) / divisor;
+        double byBacklog = Math.min(MAX_REUSE, REUSE_OF_ROOM * threshold / divisor) * (1 - backlogFill);
         // A distant replica needs a large window even for costly turns, so the turns in transit do not count.
         double queuedTurns = (window.steadySize() - Window.INITIAL_SIZE) * Math.max(0, 1 - usualDelay() / threshold);
         double byWindow = isUnlimited ? MAX_REUSE : REUSE_PER_TURN * queuedTurns;
-        return Math.clamp(Math.min(Math.min(byBacklog, byWindow), threshold - lag), 0, MAX_REUSE);
+        return Math.max(0, Math.min(Math.min(byBacklog, byWindow), threshold - lag));
     }
 }

@@ -202,6 +202,16 @@ class TurnLedgerTest {
     }
 
     @Test
+    void backlogShortensTheReuseBelowAHighThresholdToo() {
+        ledger.recordLag(0, 10, 0, 0);
+        double withoutBacklog = ledger.grantTurn(app, "w1", true, 0);
+
+        ledger.recordLag(3, 10, 0.7, 0);
+
+        assertThat(ledger.grantTurn(app, "w1", true, 0)).isPositive().isLessThan(withoutBacklog / 2);
+    }
+
+    @Test
     void manyWorkersReuseTheirTurnsAsLongAsOneWorkerUnlessTheyAreHeldBack() {
         // On a healthy store, further requests cost 16 workers a fifth of their speed.
         double ofOneWorker = reuseTimeAt(0, 0);

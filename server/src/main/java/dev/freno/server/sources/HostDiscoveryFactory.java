@@ -111,9 +111,10 @@ public final class HostDiscoveryFactory implements AutoCloseable {
                 moments);
     }
 
-    /** Closes the HTTP client that the host discoveries of all stores share. Idempotent. */
+    /** Ends the writes of known servers, and closes the HTTP client that all host discoveries share. Idempotent. */
     @Override
     public void close() {
+        knownClusters.values().forEach(KnownClusterFile::stopWriting);
         fetcher.close();
     }
 }

@@ -45,6 +45,7 @@ public final class KnownClusterFile {
     private @Nullable KnownCluster current;
     private @Nullable String writeFailure;
     private boolean isFirstWrite = true;
+    private boolean isStopped;
 
     /** @param directory the directory of the files of all stores; null to keep nothing across a restart */
     public KnownClusterFile(@Nullable Path directory, StoreKey store) {
@@ -81,7 +82,7 @@ public final class KnownClusterFile {
      */
     synchronized @Nullable String write(KnownCluster latest) {
         boolean hasChanged = writeFailure != null || !latest.equals(current);
-        if (file != null && (hasChanged || isFirstWrite)) {
+        if (file != null && !isStopped && (hasChanged || isFirstWrite)) {
             isFirstWrite = false;
             try {
                 AtomicFiles.write(file, encode(latest));
@@ -151,6 +152,11 @@ public final class KnownClusterFile {
         if (current != null) {
             var _ = write(current.withStandbys(latest));
         }
+    }
+
+    /** Waits for a running write, and ignores later ones, because a round of discovery can outlast its node. */
+    public synchronized void stopWriting() {
+        isStopped = true;
     }
 
     static byte[] encode(KnownCluster cluster) {

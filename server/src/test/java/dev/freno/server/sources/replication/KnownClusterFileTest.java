@@ -60,6 +60,17 @@ class KnownClusterFileTest {
         assertThat(Files.readString(file)).isEqualToIgnoringWhitespace(VERSION_1);
     }
 
+    @Test
+    void roundThatOutlastsItsNodeLeavesTheFileAlone() throws IOException {
+        KnownClusterFile file = new KnownClusterFile(directory, STORE);
+        assertThat(file.write(CLUSTER)).isNull();
+
+        file.stopWriting();
+
+        assertThat(file.write(KnownCluster.NONE)).isNull();
+        assertThat(new KnownClusterFile(directory, STORE).read()).isEqualTo(CLUSTER);
+    }
+
     /** A node of 1.4.0 imports this text from its group, so the text may only gain fields. */
     @Test
     void locationOfAServerWithoutAnAddressIsAnOptionalFieldOfVersion1() throws IOException {

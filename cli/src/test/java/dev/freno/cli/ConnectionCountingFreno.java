@@ -40,7 +40,8 @@ public final class ConnectionCountingFreno implements AutoCloseable {
     private final boolean firstHasNoLeader;
     private final AtomicInteger connections = new AtomicInteger();
     private final List<ReceivedCheck> questions = new CopyOnWriteArrayList<>();
-    private volatile boolean withholdsTurns;
+    private volatile String turnRefusal = "";
+    private volatile boolean exceedsThreshold;
 
     /** @param connection the sequence number of the TCP connection, starting at 1 */
     public record ReceivedCheck(int connection, String path) {
@@ -90,9 +91,14 @@ public final class ConnectionCountingFreno implements AutoCloseable {
         return questions;
     }
 
-    /** Makes every store behave like the store "crowded" from now on. */
-    void withholdTurns() {
-        withholdsTurns = true;
+    /** From now on, refuses each request for a turn with this reason. */
+    void withholdTurns(String reason) {
+        turnRefusal = reason;
+    }
+
+    /** Sets whether all other checks are refused, too. */
+    void setExceedsThreshold(boolean exceeds) {
+        exceedsThreshold = exceeds;
     }
 
     public int connectionCount() {
@@ -136,8 +142,13 @@ public final class ConnectionCountingFreno implements AutoCloseable {
         if (firstHasNoLeader && question.connection == 1) {
             return buildHttpResponse("404 Not Found", NO_LEADER);
         }
-        if ((withholdsTurns || question.store().equals("crowded"))
-                && !question.worker().isEmpty()) {
+        boolean isWithheld = !turnRefusal.isEmpty() && !question.worker().isEmpty() && !question.path.endsWith("&done");
+        if (isWithheld || exceedsThreshold) {
+            return buildHttpResponse(
+                    "429 Too Many Requests",
+                    NO_TURN.replace("NO_TURN", isWithheld ? turnRefusal : "THRESHOLD_EXCEEDED"));
+        }
+        if (question.store().equals("crowded") && !question.worker().isEmpty()) {
             return buildHttpResponse("429 Too Many Requests", NO_TURN);
         }
         boolean isPlainCheckOfTurnStore =

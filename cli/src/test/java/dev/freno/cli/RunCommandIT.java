@@ -90,9 +90,13 @@ class RunCommandIT {
         }
     }
 
-    /** Regression: a running command sent only plain checks, so an import drove the lag far above the threshold. */
-    @Test
-    void runWithPauseHoldsTheCommandWithoutATurnAlthoughPlainChecksPass() throws Exception {
+    /**
+     * Regressions: with only plain checks, an import drove the lag far above the threshold. With only turns, a command
+     * stayed paused, with its locks, for as long as another job ran.
+     */
+    @ParameterizedTest
+    @CsvSource({"NO_TURN", "LOW_PRIORITY"})
+    void commandWithoutTurnsRunsNowAndThenWhileTheStoreIsWithinItsThreshold(String reason) throws Exception {
         try (ConnectionCountingFreno crowded = ConnectionCountingFreno.keepingConnections();
                 FrenoProcess run = FrenoProcess.start(
                         directory,
@@ -100,23 +104,35 @@ class RunCommandIT {
                         "--app=job",
                         "--store=turns",
                         "--server=" + crowded.url(),
+                        "--low-priority",
                         "--pause",
                         "sh",
                         "-c",
                         JOB)) {
             awaitTicks();
-            crowded.withholdTurns();
+            crowded.withholdTurns(reason);
             awaitHeld();
-            int checksBefore = crowded.receivedChecks().size();
-            Eventually.eventually(
-                    "further checks",
-                    NodeFixture.SOON,
-                    () -> crowded.receivedChecks().size() > checksBefore + 30);
+            crowded.setExceedsThreshold(true);
+            awaitFurtherChecks(crowded);
+            long ticksAboveThreshold = ticks();
+            awaitFurtherChecks(crowded);
+            assertThat(ticks()).isEqualTo(ticksAboveThreshold);
 
-            assertThat(crowded.receivedChecks().stream().skip(checksBefore))
+            crowded.setExceedsThreshold(false);
+            awaitTicks();
+            awaitHeld();
+            assertThat(crowded.receivedChecks())
                     .noneMatch(check -> check.worker().isEmpty());
-            assertThat(run.err()).doesNotContain("must wait");
+            assertThat(run.err().contains("must wait")).isEqualTo(!reason.equals("NO_TURN"));
         }
+    }
+
+    private static void awaitFurtherChecks(ConnectionCountingFreno server) {
+        int before = server.receivedChecks().size();
+        Eventually.eventually(
+                "further checks",
+                NodeFixture.SOON,
+                () -> server.receivedChecks().size() >= before + 2);
     }
 
     /** Otherwise the command would stay paused forever, and keep its locks. */

@@ -84,14 +84,16 @@ public final class RunCommand extends ThrottleWaitingCommand {
     }
 
     /**
-     * Lets the command run only during its turns. The command keeps running during a request for the next turn, so it gets
-     * no signal while the node has a turn free.
+     * Lets the command run during its turns. The command keeps running during a request for the next turn, so it gets
+     * no signal while the node has a turn free. While other jobs take all turns, the command still runs for a moment
+     * twice a second, so that it can commit and release its locks.
      */
     private void runInTurns(PausableProcess process, NodeClient node, String worker) throws InterruptedException {
-        while (!process.awaitExit(turnLength())) {
-            if (!tryNextTurn(node, worker)) {
+        boolean hasTurn = true;
+        while (!process.awaitExit(hasTurn ? turnLength() : Duration.ofMillis(MIN_TURN_MILLIS))) {
+            if (!hasTurn || !tryNextTurn(node, worker)) {
                 process.pause();
-                awaitTurnWhile(process::isPaused, node, worker);
+                hasTurn = awaitTurnWhile(process::isPaused, node, worker);
                 process.resume();
             }
         }

@@ -30,6 +30,9 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     /** The first request is short, so that the user soon reads why the store refuses writes. */
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
+    /** A paused command keeps its locks, so it waits only this long for other jobs. */
+    private static final Duration PAUSED_WAIT = Duration.ofMillis(450);
+
     /** Prevents a busy loop if a node answers {@code NO_TURN} without waiting. */
     private static final long NO_TURN_PAUSE_MILLIS = 50;
 
@@ -40,7 +43,7 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     private CheckFlags job = new CheckFlags();
 
     private final NoTurnWarning noTurnWarning = new NoTurnWarning();
-    private String lastReason = "";
+    private String printedReason = "";
 
     /**
      * Whether a node has ever accepted the app, the store and the login of this command. From then on, an error such as
@@ -51,8 +54,8 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
     /** Whether the check failed for a reason that waiting cannot fix, such as a wrong store name or login. */
     private boolean isPermanentFailure;
 
-    /** Whether the last answer was {@code NO_TURN}: the store allows writes, but other workers go first. */
-    private boolean lacksTurn;
+    /** The {@code Reason} of the last answer; empty if no node has answered. */
+    private String answerReason = "";
 
     /** The worker whose turn this command has received and not ended; otherwise null. */
     private @Nullable String turnHolder;
@@ -119,8 +122,8 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
             wasCheckAccepted |= answer.isOk()
                     || (!isWrong && answer.status() != HttpURLConnection.HTTP_NOT_FOUND && check.reason() != null);
             isPermanentFailure = isWrong && !wasCheckAccepted;
-            lacksTurn = reason.equals("NO_TURN");
-            if (lacksTurn) {
+            answerReason = reason;
+            if (lacksTurn()) {
                 if (noTurnWarning.recordNoTurn(sentNanos, System.nanoTime())) {
                     printToStderr(NoTurnWarning.formatLine(job.app(), job.store()));
                 }
@@ -134,15 +137,15 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
             return exitCodeFor(answer);
         } catch (NoAnswerException e) {
             isPermanentFailure = false;
-            lacksTurn = false;
+            answerReason = "";
             printIfReasonChanged("no answer", e.getMessage() + ".");
             return EXIT_NO_ANSWER;
         }
     }
 
     private void printIfReasonChanged(String reason, String sentence) {
-        if (!lastReason.equals(reason)) {
-            lastReason = reason;
+        if (!printedReason.equals(reason)) {
+            printedReason = reason;
             printToStderr(sentence);
         }
     }
@@ -161,20 +164,34 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
             long leftNanos = end - System.nanoTime();
             if (leftNanos <= 0) {
                 // The lack of a turn alone must not fail the job.
-                return lacksTurn ? sendPlainCheck(node) : outcome;
+                return lacksTurn() ? sendPlainCheck(node) : outcome;
             }
             outcome = requestTurn(node, worker, Duration.ofNanos(Math.min(leftNanos, MAX_WAIT.toNanos())));
         }
         return outcome;
     }
 
-    /** Asks for a turn until the worker may write. Tests about once a second whether the turn is still needed. */
-    final void awaitTurnWhile(BooleanSupplier isNeeded, NodeClient node, String worker) throws InterruptedException {
-        while (isNeeded.getAsBoolean()) {
-            if (requestTurn(node, worker, SHORT_WAIT) == EXIT_OK) {
-                return;
+    /**
+     * Waits until a paused command may continue. Returns true if the command has received a permission, and false if the
+     * command is no longer paused, or has waited for {@link #PAUSED_WAIT} although the store and the rules allow writes.
+     */
+    final boolean awaitTurnWhile(BooleanSupplier isPaused, NodeClient node, String worker) throws InterruptedException {
+        while (isPaused.getAsBoolean()) {
+            long endNanos = System.nanoTime() + PAUSED_WAIT.toNanos();
+            if (sendCheck(node, worker, PAUSED_WAIT) == EXIT_OK) {
+                return true;
+            }
+            TimeUnit.NANOSECONDS.sleep(endNanos - System.nanoTime());
+            if ((lacksTurn() || answerReason.equals("LOW_PRIORITY")) && job.isAllowedWithoutTurn(node, worker)) {
+                return false;
             }
         }
+        return false;
+    }
+
+    /** Returns whether the last answer was {@code NO_TURN}: the store allows writes, but other workers go first. */
+    private boolean lacksTurn() {
+        return answerReason.equals("NO_TURN");
     }
 
     /** Sends one request for a turn. After an early refusal, pauses for a random time, so that jobs do not retry together. */
@@ -182,7 +199,7 @@ abstract class ThrottleWaitingCommand extends NodeCommand {
         long endNanos = System.nanoTime() + wait.toNanos();
         int outcome = sendCheck(node, worker, wait);
         if (outcome != EXIT_OK) {
-            long pauseMillis = lacksTurn
+            long pauseMillis = lacksTurn()
                     ? NO_TURN_PAUSE_MILLIS
                     : ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, 2 * LEAST_PAUSE_MILLIS);
             TimeUnit.NANOSECONDS.sleep(

@@ -67,8 +67,24 @@ public final class CheckFlags {
 
     /** Ends a worker's turn early. A failure is ignored, because the turn also expires by itself. */
     public void endTurn(NodeClient node, String worker) {
+        node.sendNotice(buildEndOfTurn(worker));
+    }
+
+    /**
+     * Returns whether the store's thresholds and the app's rules allow writes, whichever apps go first. A node answers the
+     * end of a turn with that verdict, whereas a plain check is also refused for the backlog that other jobs keep full.
+     */
+    public boolean isAllowedWithoutTurn(NodeClient node, String worker) {
+        try {
+            return node.get(buildEndOfTurn(worker)).isOk();
+        } catch (NoAnswerException e) {
+            return false;
+        }
+    }
+
+    private String buildEndOfTurn(String worker) {
         String name = resolvedStore == null ? store : resolvedStore.name();
-        node.sendNotice(buildRequest("/check", app, name).withParameter("worker", worker) + "&done");
+        return buildRequest("/check", app, name).withParameter("worker", worker) + "&done";
     }
 
     /** Builds the request {@code path/app/type/store}. A store name without a type is taken as a MySQL store. */

@@ -12,6 +12,10 @@ import dev.freno.bench.users.PostgresPrimary;
 import dev.freno.bench.users.ScenarioResults;
 import dev.freno.bench.users.SvgReport;
 import dev.freno.bench.users.TextReport;
+import dev.freno.bench.workers.Gate;
+import dev.freno.bench.workers.Incident;
+import dev.freno.bench.workers.IncidentRun;
+import dev.freno.bench.workers.Servers;
 import dev.freno.lab.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -100,6 +104,28 @@ final class UserLatencyBench extends Bench.RepeatedBench {
     @Option(names = "--svg", paramLabel = "FILE", description = "Write the chart of steady and surge into this file.")
     Optional<Path> svg = Optional.empty();
 
+    @Option(
+            names = "--incident",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Instead of the scenes, overload the primary beside a job of 16 workers: ${COMPLETION-CANDIDATES}.")
+    List<Incident> incidents = List.of();
+
+    @Option(
+            names = "--gate",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "none,turns,block",
+            description = "How the workers ask in an incident; none is a single worker (default: ${DEFAULT-VALUE}).")
+    List<Gate> gates = List.of();
+
+    @Option(
+            names = "--pool",
+            paramLabel = "N",
+            description = "The application's connections in an incident (default: ${DEFAULT-VALUE}).")
+    int pool = 16;
+
     /** How often the server's maximum throughput is measured. The first trials are slow because of the warm-up. */
     int trials = 7;
 
@@ -112,6 +138,7 @@ final class UserLatencyBench extends Bench.RepeatedBench {
         super.validateOptions();
         requireOptionAtLeast(1, "--seconds", seconds);
         requireOptionAtLeast(1, "--rows", rows);
+        requireOptionAtLeast(1, "--pool", pool);
         requireValidOption(
                 reads >= 1 && reads < LatencyBenchDatabase.ACCOUNTS,
                 "--reads must be at least 1, and less than " + LatencyBenchDatabase.ACCOUNTS);
@@ -130,6 +157,31 @@ final class UserLatencyBench extends Bench.RepeatedBench {
 
     @Override
     void measure() throws IOException, SQLException, InterruptedException, ExecutionException {
+        if (incidents.isEmpty()) {
+            measureScenes();
+        } else {
+            for (String server : servers) {
+                measureIncidents(server);
+            }
+        }
+    }
+
+    private void measureIncidents(String server)
+            throws IOException, SQLException, InterruptedException, ExecutionException {
+        Servers kind = server.equals("postgresql") ? Servers.POSTGRESQL_LINK : Servers.MARIADB_LINK;
+        out.printf(
+                "%n%s, with a pool of %d connections. A row lock imitates the disk.%n%n%s%n",
+                server, pool, IncidentRun.HEADER);
+        for (Incident incident : incidents) {
+            for (int round = 1; round <= rounds; round++) {
+                for (Gate gate : gates) {
+                    out.println(IncidentRun.measure(kind, serveCommandLine, incident, gate, pool));
+                }
+            }
+        }
+    }
+
+    private void measureScenes() throws IOException, SQLException, InterruptedException, ExecutionException {
         List<ScenarioResults> all = new ArrayList<>();
         for (String server : servers) {
             List<Contender> contenders = listContenders(server);

@@ -38,6 +38,13 @@ abstract sealed class BinlogTestbed extends Testbed permits MariaDbTestbed, MySq
     }
 
     @Override
+    final long countStatements() {
+        String schema = this instanceof MariaDbTestbed ? "information_schema" : "performance_schema";
+        return primary()
+                .queryLong("select variable_value from " + schema + ".global_status where variable_name = 'Questions'");
+    }
+
+    @Override
     final void purgeLogs() {
         Stream.concat(Stream.of(primary()), replica().stream())
                 .forEach(server -> server.execute("flush local binary logs", "purge binary logs before now()"));

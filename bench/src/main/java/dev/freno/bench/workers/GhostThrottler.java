@@ -21,16 +21,16 @@ final class GhostThrottler {
     }
 
     /** Starts a thread that polls the node until the run ends. */
-    static GhostThrottler start(InetSocketAddress node, String checkPath, RunClock clock) {
+    static GhostThrottler start(InetSocketAddress node, String checkPath, RunClock clock, RunCounters counters) {
         GhostThrottler throttler = new GhostThrottler(clock);
-        Thread.ofPlatform().daemon().start(() -> throttler.poll(node, checkPath));
+        Thread.ofPlatform().daemon().start(() -> throttler.poll(node, checkPath, counters));
         return throttler;
     }
 
-    private void poll(InetSocketAddress node, String checkPath) {
+    private void poll(InetSocketAddress node, String checkPath, RunCounters counters) {
         try (SimpleHttpClient client = new SimpleHttpClient(node, ANSWER_LIMIT)) {
             while (clock.isRunning()) {
-                int status = client.head(checkPath).status();
+                int status = counters.countRequest(client.head(checkPath)).status();
                 clock.sleep(POLL_SECONDS / 2);
                 isThrottled = status != 200;
                 clock.sleep(POLL_SECONDS / 2);

@@ -60,7 +60,18 @@ public final class InsertScenes {
             free(
                     "application",
                     job(16, insert(rows(2))),
-                    application(40, 300, rows(0)).startingAt(BEFORE_THE_RUN)));
+                    application(40, 300, rows(0)).startingAt(BEFORE_THE_RUN)),
+
+            // The link has no limit, and the jobs are so light that each request, refusal and probe matters.
+            free("pages", job(1, insertAfterQuery(0, rows(1))).inBurstsOf(200).pausing(1_200)),
+            free(
+                    "short-jobs",
+                    job(1, insertAfterQuery(3, rows(100))).inBurstsOf(20).pausing(7_000)),
+            free("resting", job(4, insertAfterQuery(0, rows(400))).pausing(200).with(Job.Habit.RESTS)),
+            free(
+                    "poller",
+                    job(1, insertAfterQuery(0, rows(0))).pausing(100).with(Job.Habit.POLLS),
+                    application(1, 0, rows(1)).pausing(100)));
 
     private InsertScenes() {}
 

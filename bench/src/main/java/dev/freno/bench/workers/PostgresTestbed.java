@@ -64,6 +64,12 @@ final class PostgresTestbed extends Testbed {
         return "select pg_sleep(" + seconds + ")";
     }
 
+    /** Counts transactions, which each session reports about once a second. */
+    @Override
+    long countStatements() {
+        return primary().queryLong("select sum(xact_commit + xact_rollback) from pg_stat_database");
+    }
+
     /** Gives the standby a slot, because a checkpoint would remove WAL that still waits for the limited link. */
     @Override
     void replicateFrom(int port) {

@@ -12,10 +12,18 @@ import java.util.stream.Stream;
  * @param errors how often the original's Ruby gem would have raised {@code WaitedTooLong}
  */
 public record RunResult(
-        double seconds, List<LagSample> lag, List<Commit> commits, double applicationP95Millis, int errors) {
+        double seconds, List<LagSample> lag, List<Commit> commits, double applicationP95Millis, int errors, Cost cost) {
     private static final double FULL_SPEED = 0.9;
 
     public record LagSample(double at, double lag) {}
+
+    /**
+     * What it has cost to ask freno.
+     *
+     * @param queries freno's queries on the primary; valid only in {@link InsertScenes}
+     * @param burstSeconds the mean time from the end of a worker's pause to the start of its next pause
+     */
+    public record Cost(long requests, long refusals, long queries, double burstSeconds) {}
 
     /** One chunk that the primary has committed. */
     public record Commit(double at, String app, int work) {}

@@ -56,6 +56,22 @@ public final class SceneReport {
         if (scene.servers().hasLimitedLink()) {
             notes.add(format("%.0f rows/s", median(gate, run -> run.appliedWork() / run.seconds())));
         }
+        if (scene.servers().hasLimitedLink() && scene.has(Scene.Condition.HEALTHY)) {
+            notes.add(format(
+                    "%.2f requests/chunk",
+                    median(
+                            gate,
+                            run -> (double) run.cost().requests()
+                                    / run.commits().size())));
+            notes.add(format(
+                    "%.0f refusals", median(gate, run -> (double) run.cost().refusals())));
+            notes.add(format(
+                    "%.0f queries/s on the primary",
+                    median(gate, run -> run.cost().queries() / run.seconds())));
+        }
+        if (scene.jobs().stream().anyMatch(job -> job.chunksPerBurst() > 1)) {
+            notes.add(format("%.3f s/burst", median(gate, run -> run.cost().burstSeconds())));
+        }
         List<String> apps = scene.jobs().stream()
                 .filter(job -> job.habit() != Job.Habit.NEVER_ASKS)
                 .map(Job::app)

@@ -51,12 +51,14 @@ public record SceneRun(Testbed testbed, List<String> serveCommandLine, Scene sce
             throws IOException, SQLException, InterruptedException, ExecutionException {
         testbed.prepareRun(scene);
         List<Worker> workers = new ArrayList<>();
+        RunCounters counters = new RunCounters();
+        long queriesOfFreno = 0;
         try (SceneNodes nodes = new SceneNodes(serveCommandLine, testbed, scene, gate, port);
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             for (Job job : scene.jobs()) {
                 AtomicInteger chunksOfJob = new AtomicInteger();
                 for (int i = 0; i < job.workers(); i++) {
-                    workers.add(new Worker(workers.size(), job, chunksOfJob, testbed));
+                    workers.add(new Worker(workers.size(), job, chunksOfJob, testbed, counters));
                 }
             }
             nodes.awaitAllowedCheck();
@@ -69,7 +71,13 @@ public record SceneRun(Testbed testbed, List<String> serveCommandLine, Scene sce
             if (testbed.replica().isPresent()) {
                 RunClock clock = new RunClock(leadTime, length);
                 tasks = startTasks(threads, workers, nodes, clock);
+                Future<Long> queriesBefore = threads.submit(() -> {
+                    clock.sleepUntil(0);
+                    return testbed.countStatements() - counters.statements();
+                });
                 lag = Heartbeat.measureLag(testbed, clock, lagListener);
+                int heartbeats = lag.size();
+                queriesOfFreno = testbed.countStatements() - counters.statements() - heartbeats - queriesBefore.get();
             } else {
                 try (SimulatedUsers application =
                         new SimulatedUsers(testbed::connectToPrimary, APPLICATION_ROWS_READ)) {
@@ -90,7 +98,8 @@ public record SceneRun(Testbed testbed, List<String> serveCommandLine, Scene sce
                             .flatMap(worker -> worker.commits().stream())
                             .toList(),
                     applicationP95,
-                    workers.stream().mapToInt(Worker::errors).sum());
+                    workers.stream().mapToInt(Worker::errors).sum(),
+                    counters.toCost(queriesOfFreno));
         } finally {
             for (Worker worker : workers) {
                 worker.close();

@@ -40,6 +40,9 @@ public abstract sealed class Testbed implements AutoCloseable permits BinlogTest
     /** Returns a query that keeps its session active for this long. */
     abstract String sleepSql(double seconds);
 
+    /** Returns how many statements the primary has run since its start. */
+    abstract long countStatements();
+
     /** Points the replica at a proxy for the primary. Called before the first write. */
     abstract void replicateFrom(int port);
 

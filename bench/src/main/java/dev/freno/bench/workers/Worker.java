@@ -21,16 +21,18 @@ final class Worker implements AutoCloseable {
     private final AtomicInteger chunksOfJob;
     private final Random random;
     private final Testbed testbed;
+    private final RunCounters counters;
     private final Connection connection;
     private final List<RunResult.Commit> commits = new ArrayList<>();
     private int errors;
 
-    Worker(int number, Job job, AtomicInteger chunksOfJob, Testbed testbed) throws SQLException {
+    Worker(int number, Job job, AtomicInteger chunksOfJob, Testbed testbed, RunCounters counters) throws SQLException {
         this.number = number;
         this.job = job;
         this.chunksOfJob = chunksOfJob;
         this.random = new Random(SEED_STEP * number);
         this.testbed = testbed;
+        this.counters = counters;
         this.connection = testbed.connectToPrimary();
     }
 
@@ -39,11 +41,12 @@ final class Worker implements AutoCloseable {
         double turningPoint = clock.secondsAtShare(Scene.TURNING_POINT);
         try (Statement statement = connection.createStatement();
                 WorkerClient client = new WorkerClient(
-                        nodes.addressesFor(number), nodes.checkPath(job.app()), gate, job.habit(), clock)) {
+                        nodes.addressesFor(number), nodes.checkPath(job.app()), gate, job.habit(), clock, counters)) {
             if (job.chunk() instanceof Chunk.Sleep) {
                 statement.execute("set binlog_format = statement");
             }
             clock.sleepUntil(job.habit() == Habit.JOINS_LATE ? turningPoint : job.startSeconds());
+            double burstBegan = clock.now();
             while (client.awaitPermission()) {
                 if (job.habit() == Habit.EMPTY_AT_FIRST && clock.now() < turningPoint) {
                     statement.execute(EMPTY_CHUNK_SQL);
@@ -52,10 +55,14 @@ final class Worker implements AutoCloseable {
                     commits.add(new RunResult.Commit(clock.now(), job.app(), work));
                 }
                 client.endChunk();
-                clock.sleep(
-                        job.chunk() instanceof Chunk.Insert
-                                ? drawSecondsAround(job.pauseMillis())
-                                : job.pauseMillis() / 1e3);
+                if (commits.size() % job.chunksPerBurst() == 0) {
+                    counters.countBurst(clock.now() - burstBegan);
+                    clock.sleep(
+                            job.chunk() instanceof Chunk.Insert
+                                    ? drawSecondsAround(job.pauseMillis())
+                                    : job.pauseMillis() / 1e3);
+                    burstBegan = clock.now();
+                }
             }
             errors = client.errors();
         }
@@ -80,6 +87,7 @@ final class Worker implements AutoCloseable {
                 clock.sleep(drawSecondsAround(insert.fetchMillis()));
                 int rows = insert.rows().choose(clock.now(), chunksOfJob.getAndIncrement(), random);
                 statement.execute(testbed.sleepSql(drawSecondsAround(insert.queryMillis())));
+                counters.countStatements(rows == 0 ? 1 : 2);
                 yield rows == 0 ? 0 : statement.executeUpdate(insert.table().insertSql(rows));
             }
         };

@@ -23,6 +23,7 @@ final class WorkerClient implements AutoCloseable {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
     private static final Duration GEM_ANSWER_LIMIT = Duration.ofSeconds(60);
     private static final double GEM_PAUSE_SECONDS = 0.5;
+    private static final double REST_SECONDS = 10;
 
     /** The gem raises {@code WaitedTooLong} at the refusal that follows ten seconds of pauses. */
     private static final int GEM_MAX_REFUSALS = 21;
@@ -35,6 +36,7 @@ final class WorkerClient implements AutoCloseable {
     private final Gate gate;
     private final Habit habit;
     private final RunClock clock;
+    private final RunCounters counters;
     private final Optional<GhostThrottler> ghost;
     private UUID workerId = UUID.randomUUID();
     private double permittedUntil;
@@ -42,15 +44,22 @@ final class WorkerClient implements AutoCloseable {
     private boolean isLoop;
     private int errors;
 
-    WorkerClient(List<InetSocketAddress> addresses, String checkPath, Gate gate, Habit habit, RunClock clock) {
+    WorkerClient(
+            List<InetSocketAddress> addresses,
+            String checkPath,
+            Gate gate,
+            Habit habit,
+            RunClock clock,
+            RunCounters counters) {
         this.checkPath = checkPath;
         this.gate = gate;
         this.habit = habit;
         this.clock = clock;
+        this.counters = counters;
         addresses.forEach(address ->
                 nodes.add(new SimpleHttpClient(address, caller() == Caller.GEM ? GEM_ANSWER_LIMIT : ANSWER_LIMIT)));
         ghost = caller() == Caller.GHOST
-                ? Optional.of(GhostThrottler.start(addresses.getFirst(), checkPath, clock))
+                ? Optional.of(GhostThrottler.start(addresses.getFirst(), checkPath, clock, counters))
                 : Optional.empty();
     }
 
@@ -58,7 +67,9 @@ final class WorkerClient implements AutoCloseable {
         if (gate == Gate.NONE || habit == Habit.NEVER_ASKS) {
             return Caller.NONE;
         }
-        return habit == Habit.POLLS || habit == Habit.POLLS_AS_NAMED_APP ? Caller.GEM : gate.caller;
+        return habit == Habit.POLLS || habit == Habit.RESTS || habit == Habit.POLLS_AS_NAMED_APP
+                ? Caller.GEM
+                : gate.caller;
     }
 
     /** Returns true when the worker may write, or false when the run has ended. */
@@ -87,7 +98,7 @@ final class WorkerClient implements AutoCloseable {
     /** Reports the end of the turn, if the worker writes in a block. */
     void endChunk() {
         if (caller() == Caller.BLOCK && !(isLoop && clock.now() < permittedUntil)) {
-            var _ = nodes.getFirst().get(checkPath + "?worker=" + workerId + "&done");
+            var _ = counters.countRequest(nodes.getFirst().get(checkPath + "?worker=" + workerId + "&done"));
             permittedUntil = 0;
         }
         blockEnded = clock.now();
@@ -100,17 +111,20 @@ final class WorkerClient implements AutoCloseable {
 
     private void pollLikeGem() {
         for (int refusals = 1;
-                clock.isRunning() && nodes.getFirst().head(checkPath).status() != 200;
+                clock.isRunning()
+                        && counters.countRequest(nodes.getFirst().head(checkPath))
+                                        .status()
+                                != 200;
                 refusals++) {
             errors += refusals % GEM_MAX_REFUSALS == 0 ? 1 : 0;
-            clock.sleep(GEM_PAUSE_SECONDS);
+            clock.sleep(habit == Habit.RESTS ? REST_SECONDS : GEM_PAUSE_SECONDS);
         }
     }
 
     private void askUntilAllowed() {
         for (boolean isFirst = true; clock.isRunning(); isFirst = false) {
             double asked = clock.now();
-            TimedResponse response = nodes.getFirst().get(checkPath + buildQuery(isFirst));
+            TimedResponse response = counters.countRequest(nodes.getFirst().get(checkPath + buildQuery(isFirst)));
             if (response.status() == 200) {
                 JsonFields body = Objects.requireNonNull(JsonFields.parseOrNull(response.body()));
                 Double reuseMillis = body.getNumber("TurnReuseMillis");

@@ -8,7 +8,8 @@
  * <p>The scenes {@code insert-…} write real rows of 1 kB, on the servers that {@code --server} names. The replica's link
  * carries 2 MB a second, so the replica applies about 2,000 rows a second on any machine. In {@code insert-tables}, for
  * example, each chunk takes about 20 ms, but has 5 rows for ten seconds and then 100. A rule that takes a chunk's
- * duration for its cost then admits twenty times too much. In {@code insert-free-…}, the link has no limit.
+ * duration for its cost then admits twenty times too much. In {@code insert-free-…}, the link has no limit, and
+ * the report counts the workers' requests, the refusals, and freno's queries on the primary.
  *
  * <h2>Scenes that update</h2>
  *
@@ -44,6 +45,8 @@
  *   <li>{@code postgresql-primary-N}, {@code mariadb-primary-N}: an application and 0, 1 or 16 workers on a primary
  *       without replicas. A chunk has 1,000 real rows.
  * </ul>
+ *
+ * <p>{@code IncidentRun} uses the same servers and clients for {@code freno bench users --incident}.
  */
 @NullMarked
 package dev.freno.bench.workers;

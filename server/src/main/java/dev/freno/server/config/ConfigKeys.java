@@ -99,12 +99,12 @@ public final class ConfigKeys {
                 MetricQuery | string | "" | original, guards | what to measure on the hosts: the [name of a built-in metric](signals.md), or your own `select …`, `with …` or `show …`; empty for the [replication lag](lag.md)
                 Ask | `all`, `replicas`, `primary` | "all" | | which hosts to probe: all listed hosts, only the replicas, or only the primary. On MySQL, the lag is always measured on the replicas. Built-in metrics that are measured in seconds, such as `lag`, do not inherit `primary` from their cluster
                 Primary | string: `host`, `host:port` | | | address of the primary, if freno [cannot discover it](mysql.md#when-the-primary-cannot-be-asked)
-                MetricIsAge | boolean | false | rare | whether your own `select` returns an age, which [cannot grow faster than the clock](lag.md#what-a-200-proves)
+                MetricIsAge | boolean | false | | whether your own `select` returns an age, which [cannot grow faster than the clock](lag.md#what-a-200-proves)
                 ThrottleThreshold | number from 0 | | original, guards | the highest value of the metric at which apps may write. For the lag, give seconds or a duration such as `"500ms"`; the default is 1. For your own query, the default is 0
                 Watch | boolean | false | | record the metric, but never refuse writes because of its value. On by default for the metric `snapshot`, and for `busy` without a threshold
                 Turns | `on`, `replicas`, `off` | "on" | | whether workers take [turns](turns.md); with `replicas`, the load on the primary does not limit the turns
                 TurnApps | list of strings | [] | | apps whose plain checks [take turns by a delayed answer](turns.md#the-originals-ruby-gem)
-                Foresight | boolean | false | guards, rare | refuse plain write checks while a replica's [backlog](turns.md#plain-checks) is too large
+                Foresight | boolean | false | guards | refuse plain write checks while a replica's [backlog](turns.md#plain-checks) is too large
                 ProbeIntervalMillis | integer, 1–60000 | 50 | rare | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#queries)
                 MaxProbeMillis | integer, 0–60000 | 500 | rare | probe interval for hosts whose lag is [far below the threshold](databases.md#queries); 0 turns this slower probing off
                 DormantProbeMillis | integer, 0–300000 | 0 | rare | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
@@ -319,7 +319,8 @@ public final class ConfigKeys {
          * Returns the time unit that a configuration key's name ends with, such as milliseconds for
          * {@code CacheMillis}, or null if the key is not a duration.
          */
-        @Nullable ChronoUnit timeUnit() {
+        @Nullable
+        ChronoUnit timeUnit() {
             if (name.endsWith("Millis")) {
                 return ChronoUnit.MILLIS;
             }

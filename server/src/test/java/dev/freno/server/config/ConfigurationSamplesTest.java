@@ -3,6 +3,7 @@ package dev.freno.server.config;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.lab.LabCertificates;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
@@ -39,6 +40,12 @@ class ConfigurationSamplesTest {
     private static final List<String> HOSTS =
             List.of("StaticHostsSettings", "PatroniSettings", "DnsSettings", "ReplicationSettings");
 
+    /** A cluster that inherits a heartbeat query, as in the original freno's sample file, with room for further keys. */
+    private static final String STORES_OF_THE_ORIGINAL = """
+            {"User": "freno", "ThrottleThreshold": 1.0,
+             "MetricQuery": "select unix_timestamp(now(6)) - unix_timestamp(ts) from meta.heartbeat order by ts desc limit 1",
+             "Clusters": {"orders": {%s, "HAProxySettings": {"Host": "proxy.example", "Port": 1001, "PoolName": "orders"}}}}""";
+
     @TempDir
     private static Path directory;
 
@@ -52,6 +59,8 @@ class ConfigurationSamplesTest {
                 return "{\"Stores\": {\"%s\": {\"ThrottleThreshold\": 1, \"Clusters\": {%s}}}}".formatted(kind, text);
             } else if (text.startsWith("\"Accounts\"")) {
                 return "{\"Stores\": {\"MySQL\": {%s}}}".formatted(text);
+            } else if (text.startsWith("\"Foresight\"")) {
+                return ConfigFixture.configWithMySql(STORES_OF_THE_ORIGINAL.formatted(text));
             }
             return "{" + text + "}";
         }
@@ -109,6 +118,21 @@ class ConfigurationSamplesTest {
 
         assertThat(fixture.problemMessages(result)).isEmpty();
         assertThat(fixture.warningMessages(result)).isEmpty();
+    }
+
+    @Test
+    void keysOfTheMigrationGuideTurnOnForesightForAHeartbeatQuery() throws IOException {
+        Sample keys = samples().stream()
+                .filter(sample -> sample.page().equals("migrating.md"))
+                .findFirst()
+                .orElseThrow();
+
+        StoreConfig store = new ConfigFixture(directory).loadSingleStore(keys.whole());
+
+        assertThat(store.spec().metrics()).singleElement().satisfies(heartbeat -> {
+            assertThat(heartbeat.foresight()).isTrue();
+            assertThat(heartbeat.probeTarget()).isEqualTo(ProbeTarget.REPLICAS);
+        });
     }
 
     @Test

@@ -34,7 +34,10 @@ public record RepeatSafety(
     public enum Level {
         /** It has the same result as a single run, as with {@code SET b = a}. */
         SAME_RESULT,
-        /** It meets no processed row, because those are deleted. But it may select other rows than the first run. */
+        /**
+         * The first run has deleted the rows that it processed, so no row is processed twice. But a second run may
+         * delete further rows, as with {@code WHERE total < (SELECT avg(total) FROM orders)}.
+         */
         PROCESSED_ROWS_ARE_GONE,
         /** It skips the updated rows, provided that the guard condition is false for them. Each chunk must test that. */
         IF_CHANGED_ROWS_STOP_MATCHING,

@@ -41,8 +41,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a statement without {@code {chunk}} into a task that can run in chunks. Generates equivalent tasks, best
- * first, and returns the first task that can be planned against the database's catalog.
+ * Finds a way to run a user's plain statement, which has no {@code {chunk}} placeholder, in chunks.
+ *
+ * <p>A statement often has several equivalent forms. {@code DELETE o FROM orders o JOIN users u ON …} can run as a
+ * single-table delete with a subquery on {@code users}, or as the join itself, restricted to a range of keys of
+ * {@code orders}. {@link #findChunkingCandidates} lists such forms, best first. {@link #planFirstUsableCandidate} then
+ * takes the first form that the planner accepts for the real tables.
  */
 final class ChunkedStatementRewriter {
     private final Connection connection;

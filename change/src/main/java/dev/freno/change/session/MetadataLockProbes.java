@@ -115,7 +115,8 @@ final class MetadataLockProbes {
         try {
             sql = SqlTemplate.of(connection, statement);
         } catch (RefusedException versionedComment) {
-            // Only freno's own SET statements have such a comment, and they open no table.
+            // The parser refuses versioned comments (/*! … */). A job's SQL has passed that parser, so this is one of
+            // freno's own SET statements, which lock no table.
             return names;
         }
         for (int i = 0; i < sql.tokens.size(); i++) {

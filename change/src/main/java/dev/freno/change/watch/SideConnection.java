@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The watcher's connection, which is opened on demand. Only the watcher's thread may use it. */
 public final class SideConnection {
-    /** The longest time for which one statement of a duty can delay the other duties. */
+    /** Limits each query, because the watcher has one thread: while a query hangs, no waiting migration is noticed. */
     public static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration LONGEST_IDLE_TIME = Duration.ofSeconds(10);

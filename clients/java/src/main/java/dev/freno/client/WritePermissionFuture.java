@@ -51,7 +51,10 @@ final class WritePermissionFuture extends CompletableFuture<Void> {
     private volatile boolean hasRequestedTurn;
     private volatile long nextTurnRequestNanos = askedNanos;
 
-    /** Returns the workers to their owner, before the caller's next stage can ask for the next permission. */
+    /**
+     * Puts borrowed worker ids back into their pool. Runs before this future completes, so that a callback which asks
+     * for the next permission reuses those ids, and thereby ends their turns.
+     */
     private final Runnable onPermitted;
 
     /**

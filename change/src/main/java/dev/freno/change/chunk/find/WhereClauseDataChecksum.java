@@ -44,7 +44,8 @@ public final class WhereClauseDataChecksum {
     /**
      * Computes the checksum before the job's first chunk; null if there are no tables to watch, or they are too large.
      */
-    @Nullable BigInteger computeInitialChecksum(Connection connection) throws SQLException {
+    @Nullable
+    BigInteger computeInitialChecksum(Connection connection) throws SQLException {
         long rows = 0;
         for (ChecksummedTable table : needsScans ? tables : List.<ChecksummedTable>of()) {
             rows += Sql.countRowsUpToLimit(connection, table.name(), Condition.TRUE, MAX_RESCANNED_ROWS + 1);
@@ -64,7 +65,10 @@ public final class WhereClauseDataChecksum {
         return sum;
     }
 
-    /** Computes the part of the checksum that can change when the job changes these rows of its table. */
+    /**
+     * Sums the hashes of the rows that a chunk can change: its own rows, or all rows if triggers or cascades reach
+     * further. The difference between the sums before and after the chunk is the job's own effect on the checksum.
+     */
     public BigInteger computeForAffectedRows(Connection connection, ChunkRows rows) throws SQLException {
         return needsScans
                 ? computeForAllRows(connection)

@@ -10,8 +10,14 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a primary's flush LSN over time, and converts the LSNs in {@code pg_stat_replication} into seconds of lag. Not
- * thread-safe.
+ * Converts a standby's replay LSN in {@code pg_stat_replication} into seconds of lag, by recording when the primary had
+ * which flush LSN.
+ *
+ * <p>For example, the primary had flushed 0/5000 at 12:00:01, and 0/9000 at 12:00:02. At 12:00:03, a standby has replayed
+ * 0/6000. The standby has every commit up to 12:00:01, so its lag is at most 2 s. The history starts again if the system
+ * identifier or the timeline changes, as after a promotion, because the earlier LSNs are then not comparable.
+ *
+ * <p>Not thread-safe.
  */
 final class PrimaryWalHistory {
     /**

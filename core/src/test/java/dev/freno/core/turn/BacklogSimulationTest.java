@@ -5,13 +5,15 @@ import static dev.freno.core.turn.SceneRuns.assertLagAndSpeed;
 import dev.freno.core.turn.SimulatedApp.ChunkSizes;
 import dev.freno.core.turn.SimulatedApp.Gate;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests jobs that write rows, whose cost follows their size and not their duration. The store has {@code Foresight}. */
 @Tag("slow")
+@ExtendWith(SceneTable.class)
 class BacklogSimulationTest {
-    private static SimulatedApp addJob(SimulatedStore store, Gate gate, int workers, double chunk, ChunkSizes sizes) {
+    static SimulatedApp addJob(SimulatedStore store, Gate gate, int workers, double chunk, ChunkSizes sizes) {
         store.seconds = 30;
         store.slowness = _ -> 0;
         store.bytesPerSecond = _ -> 2e6;
@@ -120,7 +122,7 @@ class BacklogSimulationTest {
                     addJob(store, gate, workers, 0.022, (_, _) -> bytes);
                     addJob(store, Gate.WAIT, 8, 0.022, (_, _) -> 5e4);
                 })
-                .assertBetween(SimulatedStore::shareOfLastApp, 0.1, 0.8);
+                .assertBetween("share", SimulatedStore::shareOfLastApp, 0.1, 0.8);
     }
 
     @ParameterizedTest

@@ -8,14 +8,16 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * Judges a scene over 30 seeds: each bound must hold for nine in ten, and no seed may have twice the lag or half the
- * speed. Speeds are relative to a node that only compares the lag with the threshold.
- * {@code -Dturns.seed=30} tries the next 30 seeds, and {@code -Dturns.seeds=10} fewer.
+ * Judges a scene over 30 seeds: each bound must hold for nine in ten, and no seed may miss it by a factor of two. Each
+ * figure goes into the {@link SceneTable}. {@code -Dturns.seed=30} tries the next 30 seeds, and {@code -Dturns.seeds=10}
+ * fewer.
  */
 record SceneRuns(List<SimulatedStore> runs) {
     private static final int SEEDS = Integer.getInteger("turns.seeds", 30);
     private static final int FIRST_SEED = Integer.getInteger("turns.seed", 0);
     private static final int OUTLIERS = SEEDS / 10;
+
+    static final boolean HAS_DEFAULT_SEEDS = SEEDS == 30 && FIRST_SEED == 0;
 
     static SimulatedStore simulate(long seed, boolean paces, Consumer<SimulatedStore> scene) {
         SimulatedStore store = new SimulatedStore(seed, paces);
@@ -23,29 +25,52 @@ record SceneRuns(List<SimulatedStore> runs) {
         return store.run();
     }
 
-    static SceneRuns assertLagAndSpeed(double maxLag, double minSpeed, Consumer<SimulatedStore> scene) {
-        double plainWork = simulate(0, false, scene).appliedWork();
-        SceneRuns all = new SceneRuns(IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+    static SceneRuns of(Consumer<SimulatedStore> scene) {
+        return new SceneRuns(IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
                 .parallel()
                 .mapToObj(seed -> simulate(seed, true, scene))
                 .toList());
-        List<Double> lags = all.sorted(run -> run.worstLag).reversed();
-        List<Double> speeds = all.sorted(run -> run.appliedWork() / plainWork);
-        System.out.printf(
-                "lag %.2f %.2f %.2f, speed %.2f %.2f (median, nine in ten, worst)%n",
-                lags.get(SEEDS / 2), lags.get(OUTLIERS), lags.getFirst(), speeds.get(SEEDS / 2), speeds.get(OUTLIERS));
-
-        assertThat(lags.get(OUTLIERS)).as("lag").isLessThanOrEqualTo(maxLag);
-        assertThat(speeds.get(OUTLIERS)).as("speed").isGreaterThanOrEqualTo(minSpeed);
-        assertThat(lags.getFirst()).as("worst lag").isLessThanOrEqualTo(2 * maxLag);
-        assertThat(speeds.getFirst()).as("worst speed").isGreaterThanOrEqualTo(minSpeed / 2);
-        return all;
     }
 
-    void assertBetween(ToDoubleFunction<SimulatedStore> figure, double min, double max) {
+    /** The speed is relative to a node that only compares the lag with the threshold. */
+    static SceneRuns assertLagAndSpeed(double maxLag, double minSpeed, Consumer<SimulatedStore> scene) {
+        double plainWork = simulate(0, false, scene).appliedWork();
+        return of(scene)
+                .assertAtMost("lag", run -> run.worstLag, maxLag)
+                .assertAtLeast("speed", run -> run.appliedWork() / plainWork, minSpeed);
+    }
+
+    /** Adds a figure to the table, without a bound. Lower values are better. */
+    SceneRuns show(String name, ToDoubleFunction<SimulatedStore> figure) {
+        SceneTable.addFigure(name, median(figure), sorted(figure).reversed().get(OUTLIERS));
+        return this;
+    }
+
+    SceneRuns assertAtMost(String name, ToDoubleFunction<SimulatedStore> figure, double max) {
+        show(name, figure);
+        List<Double> values = sorted(figure).reversed();
+        assertThat(values.get(OUTLIERS)).as(name).isLessThanOrEqualTo(max);
+        assertThat(values.getFirst()).as("worst " + name).isLessThanOrEqualTo(2 * max);
+        return this;
+    }
+
+    SceneRuns assertAtLeast(String name, ToDoubleFunction<SimulatedStore> figure, double min) {
         List<Double> values = sorted(figure);
-        assertThat(values.get(OUTLIERS)).isGreaterThanOrEqualTo(min);
-        assertThat(values.reversed().get(OUTLIERS)).isLessThanOrEqualTo(max);
+        SceneTable.addFigure(name, median(figure), values.get(OUTLIERS));
+        assertThat(values.get(OUTLIERS)).as(name).isGreaterThanOrEqualTo(min);
+        assertThat(values.getFirst()).as("worst " + name).isGreaterThanOrEqualTo(min / 2);
+        return this;
+    }
+
+    void assertBetween(String name, ToDoubleFunction<SimulatedStore> figure, double min, double max) {
+        show(name, figure);
+        List<Double> values = sorted(figure);
+        assertThat(values.get(OUTLIERS)).as(name).isGreaterThanOrEqualTo(min);
+        assertThat(values.reversed().get(OUTLIERS)).as(name).isLessThanOrEqualTo(max);
+    }
+
+    double median(ToDoubleFunction<SimulatedStore> figure) {
+        return sorted(figure).get(SEEDS / 2);
     }
 
     private List<Double> sorted(ToDoubleFunction<SimulatedStore> figure) {

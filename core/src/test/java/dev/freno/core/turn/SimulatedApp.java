@@ -2,6 +2,8 @@ package dev.freno.core.turn;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
 
 /** A job's workers, and their habits. The duration, the size and the cost of a chunk vary independently. */
@@ -13,7 +15,7 @@ final class SimulatedApp {
         BLOCK,
         /** A plain check that waits in the node. */
         PLAIN,
-        /** As the original's Ruby gem: a plain check, and half a second of sleep after a refusal. */
+        /** As the original's Ruby gem: a plain check, and a sleep after a refusal. */
         GEM,
         /** As gh-ost: a timer polls, and a writer that is held looks at the last answer four times a second. */
         GHOST,
@@ -24,6 +26,9 @@ final class SimulatedApp {
     interface ChunkSizes {
         double bytesOf(double time, int chunk);
     }
+
+    /** What a worker needs between two chunks, even if it computes nothing. */
+    private static final double LOOP_TIME = 0.001;
 
     AppTurns turns = new AppTurns(false);
     Gate gate = Gate.WAIT;
@@ -49,14 +54,20 @@ final class SimulatedApp {
     /** By default, a chunk is logged as a statement, whose size shows nothing of its cost. */
     ChunkSizes sizes = (_, _) -> 250;
 
+    /** For how long a client like the gem sleeps after a refusal. */
+    double restAfterRefusal = 0.5;
+
     double appliedWork;
+    double timeWorked;
+    double timeWaited;
+    int chunks;
 
     private final SimulatedStore store;
     private final SimulatedTime time;
     private final int workers;
     private final double chunkTime;
     private final Deque<String> pool = new ArrayDeque<>();
-    private int chunks;
+    private final Map<String, Double> askedAt = new HashMap<>();
     private int handedOut;
     private int awaitingBatch;
     private boolean wasLastPollAllowed;
@@ -99,9 +110,10 @@ final class SimulatedApp {
         if (time.now >= end) {
             return;
         }
+        askedAt.putIfAbsent(worker, time.now);
         switch (gate) {
             case WAIT, BLOCK, PLAIN -> store.enqueue(this, worker);
-            case GEM -> workOrRetry(worker, store.checkPlainly(), 0.5);
+            case GEM -> workOrRetry(worker, store.checkPlainly(), restAfterRefusal);
             case GHOST -> workOrRetry(worker, wasLastPollAllowed, 0.25);
             case NONE -> work(worker, 0);
         }
@@ -116,6 +128,7 @@ final class SimulatedApp {
     }
 
     void work(String worker, double reuseTime) {
+        timeWaited += time.now - askedAt.remove(worker);
         double reusableUntil = time.now + (reusesTurns ? reuseTime : 0);
         if (prepareTime == 0) {
             runChunk(worker, reusableUntil);
@@ -126,11 +139,13 @@ final class SimulatedApp {
 
     private void runChunk(String worker, double reusableUntil) {
         double duration = chunkTime * chunkFactor.applyAsDouble(time.now);
+        timeWorked += duration + computeTime + LOOP_TIME;
         store.write(this, duration, sizes.bytesOf(time.now, chunks++), () -> {
-            if (gate == Gate.BLOCK && time.now >= reusableUntil) {
+            double pauseTime = pause.applyAsDouble(time.now);
+            if (gate == Gate.BLOCK && time.now + pauseTime >= reusableUntil) {
                 store.reportDone(worker);
             }
-            time.after(time.jitter(computeTime + 0.001, 0.2) + pause.applyAsDouble(time.now), () -> {
+            time.after(time.jitter(computeTime + LOOP_TIME, 0.2) + pauseTime, () -> {
                 if (time.now < reusableUntil) {
                     runChunk(worker, reusableUntil);
                 } else {

@@ -6,6 +6,7 @@ import dev.freno.core.turn.SimulatedApp.Gate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -24,6 +25,13 @@ final class SimulatedStore {
     DoubleUnaryOperator distance = _ -> 0;
     /** By the number of running chunks: the mean of the application's active sessions. */
     IntToDoubleFunction applicationSessions = _ -> 0.02;
+
+    /** If set, the chunks share a disk with an application. */
+    SimulatedPrimary primary;
+    /** The time from a worker's request for a turn until the node has it. */
+    double requestTime;
+    /** The least time between two counts of the sessions while no app has several workers. A real node has 1 s. */
+    double idleCountInterval;
 
     int appliers = 1;
     /** The interval of the primary's heartbeats, or of the probes of its position. */
@@ -46,6 +54,10 @@ final class SimulatedStore {
     double measureLagFrom;
     double measureWorkFrom;
     double worstLag;
+    int requests;
+    int refusals;
+    int primaryQueries;
+    final IntSummaryStatistics chunksInOverload = new IntSummaryStatistics();
     final SimulatedTime time;
 
     private final boolean paces;
@@ -62,6 +74,8 @@ final class SimulatedStore {
     private double backlogFill;
     private int runningChunks;
     private int workerIds;
+    private double sessionsCountedAt = Double.NEGATIVE_INFINITY;
+    private double severalWorkersAt = Double.NEGATIVE_INFINITY;
 
     /** @param paces false for a node that only compares the lag with the threshold */
     SimulatedStore(long seed, boolean paces) {
@@ -87,8 +101,12 @@ final class SimulatedStore {
                 .sum();
     }
 
+    SimulatedApp lastApp() {
+        return apps.getLast();
+    }
+
     double shareOfLastApp() {
-        return apps.getLast().appliedWork / appliedWork();
+        return lastApp().appliedWork / appliedWork();
     }
 
     SimulatedStore run() {
@@ -101,8 +119,9 @@ final class SimulatedStore {
         backlog = new BacklogEstimator(new InstanceKey("db2", 3306), threshold);
         time.repeat(0.01 * threshold, this::countBytes);
         time.repeat(0.05, this::probeReplica);
-        time.repeat(0.05, () -> ledger.recordActiveSessions(countSessions(), ledger.possibleChunks(), time.clock()));
+        time.repeat(0.05, this::countSessions);
         time.repeat(0.01, this::runTimer);
+        time.after(-time.now, () -> primaryQueries = 0);
         time.runUntil(seconds);
         return this;
     }
@@ -111,6 +130,7 @@ final class SimulatedStore {
         if (!isPrimaryQuiet) {
             replicate(time.now, 100, 0);
         }
+        primaryQueries++;
         positions.add(time.now);
     }
 
@@ -125,6 +145,7 @@ final class SimulatedStore {
     /** The node counts bytes only while jobs ask. */
     private void countBytes() {
         if (hasByteCounts && time.now > 0) {
+            primaryQueries++;
             backlog.recordWrite(uncountedBytes, time.clock());
             backlogFill = backlog.estimate(time.clock()).fill();
         }
@@ -135,17 +156,25 @@ final class SimulatedStore {
         ledger.expireTurns(time.clock());
         ledger.recordLag(time.now - probedPosition, threshold, backlogFill, time.clock());
         worstLag = time.now < measureLagFrom ? 0 : Math.max(worstLag, time.now - replica.oldestUnapplied(time.now));
+        if (primary != null && primary.isOverloaded() && lastApp().chunks > 0) {
+            chunksInOverload.accept(runningChunks);
+        }
         admitWorkers();
     }
 
     /** The application's sessions have a Poisson distribution. */
-    private int countSessions() {
-        int sessions = runningChunks;
+    private void countSessions() {
+        if (time.now - severalWorkersAt > 1 && time.now - sessionsCountedAt < idleCountInterval) {
+            return;
+        }
+        sessionsCountedAt = time.now;
+        primaryQueries++;
+        int sessions = runningChunks + (primary == null ? 0 : primary.activeSessions);
         double mean = applicationSessions.applyAsDouble(runningChunks);
         for (double sum = time.random.nextExponential(); sum < mean; sum += time.random.nextExponential()) {
             sessions++;
         }
-        return sessions;
+        ledger.recordActiveSessions(sessions, ledger.possibleChunks(), time.clock());
     }
 
     String newWorkerId() {
@@ -157,6 +186,8 @@ final class SimulatedStore {
         if (isAllowed) {
             ledger.recordPlainWrite(time.clock());
         }
+        requests++;
+        refusals += isAllowed ? 0 : 1;
         return isAllowed;
     }
 
@@ -165,6 +196,18 @@ final class SimulatedStore {
     }
 
     void enqueue(SimulatedApp app, String worker) {
+        requests++;
+        if (requestTime == 0) {
+            receiveRequest(app, worker);
+        } else {
+            time.after(requestTime, () -> receiveRequest(app, worker));
+        }
+    }
+
+    private void receiveRequest(SimulatedApp app, String worker) {
+        if (time.clock() - app.turns.activeAt > 1) {
+            limitedAt.put(app, time.now);
+        }
         ledger.endTurn(worker, false, time.clock());
         waiting.computeIfAbsent(app, _ -> new ArrayDeque<>()).add(worker);
         ledger.recordLag(time.now - probedPosition, threshold, backlogFill, time.clock());
@@ -172,6 +215,7 @@ final class SimulatedStore {
     }
 
     void reportDone(String worker) {
+        requests++;
         ledger.endTurn(worker, true, time.clock());
         admitWorkers();
     }
@@ -185,6 +229,9 @@ final class SimulatedStore {
         while (!candidates.isEmpty()) {
             SimulatedApp app = candidates.remove();
             boolean takesTurns = paces && app.gate != Gate.PLAIN;
+            if (takesTurns && waiting.get(app).size() + app.turns.runningTurns() > 1) {
+                severalWorkersAt = time.now;
+            }
             if (takesTurns ? ledger.requestRoom(app.turns, time.clock()) != TurnLimit.NONE : !checkPlainly()) {
                 limitedAt.put(app, time.now);
                 continue;
@@ -203,7 +250,7 @@ final class SimulatedStore {
     void write(SimulatedApp app, double duration, double bytes, Runnable afterCommit) {
         double beganAt = time.now;
         runningChunks++;
-        time.after(vary(duration), () -> {
+        Runnable commit = () -> {
             runningChunks--;
             double applyAt = Math.max(time.now, replica.busyUntil());
             double cost = duration * slowness.applyAsDouble(applyAt) + bytes / bytesPerSecond.applyAsDouble(applyAt);
@@ -211,7 +258,12 @@ final class SimulatedStore {
                 app.appliedWork += isWorkInBytes ? bytes : duration;
             }
             afterCommit.run();
-        });
+        };
+        if (primary == null) {
+            time.after(vary(duration), commit);
+        } else {
+            primary.runChunk(vary(duration), commit);
+        }
     }
 
     private double replicate(double beganAt, double bytes, double cost) {

@@ -53,6 +53,6 @@ final class SimulatedTime {
 
     /** Returns a log-normal factor with a mean of 1. */
     double heavyTail(double sigma) {
-        return sigma == 0 ? 1 : Math.exp(random.nextGaussian(-sigma * sigma / 2, sigma));
+        return sigma == 0 ? 1 : StrictMath.exp(random.nextGaussian(-sigma * sigma / 2, sigma));
     }
 }

@@ -9,11 +9,13 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the rule with chunks that are logged as statements: all have the same size, whatever they cost. */
 @Tag("slow")
+@ExtendWith(SceneTable.class)
 class TurnSimulationTest {
 
     @Test
@@ -53,7 +55,7 @@ class TurnSimulationTest {
                     store.addApp(32, 0.02);
                     store.addApp(1, 0.02).start = 5;
                 })
-                .assertBetween(SimulatedStore::shareOfLastApp, 0.3, 0.7);
+                .assertBetween("share", SimulatedStore::shareOfLastApp, 0.3, 0.7);
     }
 
     @ParameterizedTest
@@ -64,7 +66,7 @@ class TurnSimulationTest {
                     store.addApp(8, firstChunk);
                     store.addApp(8, secondChunk).start = 3;
                 })
-                .assertBetween(SimulatedStore::shareOfLastApp, 0.35, 0.65);
+                .assertBetween("share", SimulatedStore::shareOfLastApp, 0.35, 0.65);
     }
 
     @Test
@@ -452,7 +454,7 @@ class TurnSimulationTest {
                     store.addApp(8, 0.02);
                     store.slowness = _ -> slowness;
                 })
-                .assertBetween(SimulatedStore::shareOfLastApp, 0.25, 1);
+                .assertBetween("share", SimulatedStore::shareOfLastApp, 0.25, 1);
     }
 
     @Test
@@ -461,7 +463,7 @@ class TurnSimulationTest {
                     store.addApp(2, 0.02).gate = Gate.PLAIN;
                     store.addApp(8, 0.02).hasNewWorkerForEachChunk = true;
                 })
-                .assertBetween(SimulatedStore::shareOfLastApp, 0.2, 1);
+                .assertBetween("share", SimulatedStore::shareOfLastApp, 0.2, 1);
     }
 
     @ParameterizedTest
@@ -471,7 +473,7 @@ class TurnSimulationTest {
                     store.addApp(otherWorkers, 0.02).computeTime = 0.03;
                     store.addApp(32, 0.02).turns = new AppTurns(true);
                 })
-                .assertBetween(SimulatedStore::shareOfLastApp, minShare, maxShare);
+                .assertBetween("share", SimulatedStore::shareOfLastApp, minShare, maxShare);
     }
 
     @ParameterizedTest
@@ -482,7 +484,7 @@ class TurnSimulationTest {
                     store.slowness = _ -> 0;
                     store.applicationSessions = chunks -> 1 + 3 * Math.max(0, chunks - freeCores);
                 })
-                .assertBetween(run -> run.appliedWork() / run.seconds, minChunks, maxChunks);
+                .assertBetween("chunks at once", run -> run.appliedWork() / run.seconds, minChunks, maxChunks);
     }
 
     @ParameterizedTest

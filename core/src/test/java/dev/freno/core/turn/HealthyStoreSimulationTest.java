@@ -1,0 +1,79 @@
+package dev.freno.core.turn;
+
+
+import dev.freno.core.turn.SimulatedApp.Gate;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Measures what freno costs jobs and the primary while the replica keeps up. */
+@Tag("slow")
+@ExtendWith(SceneTable.class)
+class HealthyStoreSimulationTest {
+    private static SimulatedApp addJob(SimulatedStore store, Gate gate, int workers, double chunk, double bytes) {
+        SimulatedApp app = BacklogSimulationTest.addJob(store, gate, workers, chunk, (_, _) -> bytes);
+        store.bytesPerSecond = _ -> 1e8;
+        store.isPrimaryQuiet = true;
+        store.idleCountInterval = 1;
+        store.requestTime = 0.001;
+        return app;
+    }
+
+    /** The time is that from a worker's request until its chunk has ended, relative to the chunk alone. */
+    private static SceneRuns measureCost(Consumer<SimulatedStore> scene) {
+        return SceneRuns.of(scene)
+                .show("time", run -> 1 + run.lastApp().timeWaited / run.lastApp().timeWorked)
+                .show("requests a chunk", run -> (double) run.requests / run.lastApp().chunks)
+                .show("refusals", run -> run.refusals);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BLOCK, 1.2", "WAIT, 1.2", "BLOCK, 0.3", "BLOCK, 5"})
+    void pagesOfSingleRowsHardlyAsk(Gate gate, double fetchTime) {
+        measureCost(store -> {
+            SimulatedApp app = addJob(store, gate, 1, 0.0005, 200);
+            app.pause = _ -> app.chunks % 200 == 0 ? fetchTime : 0;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0.001", "1, 0.02", "8, 0.001", "16, 0.02"})
+    void shortJobSoonReachesItsFullSpeed(int workers, double chunk) {
+        measureCost(store -> {
+            addJob(store, Gate.WAIT, workers, chunk, 2e3);
+            store.seconds = 3;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.3, 0", "0, 0.6"})
+    void loopOverRowsHardlyAsksBesideAReplicaThatReportsLate(double step, double distance) {
+        measureCost(store -> {
+            addJob(store, Gate.WAIT, 1, 0.0005, 200);
+            store.replicaStep = step;
+            store.distance = _ -> distance;
+        });
+    }
+
+    @Test
+    void clientThatRestsAfterARefusalIsNotRefused() {
+        measureCost(store -> {
+            SimulatedApp app = addJob(store, Gate.GEM, 1, 0.02, 1.8e6);
+            app.computeTime = 0.05;
+            app.restAfterRefusal = 10;
+        });
+    }
+
+    @Test
+    void pollerBesideALightApplicationCostsFewQueries() {
+        SceneRuns.of(store -> {
+                    addJob(store, Gate.NONE, 1, 0.001, 200).computeTime = 0.1;
+                    store.addIdlePoller();
+                })
+                .show("queries a second", run -> run.primaryQueries / run.seconds)
+                .show("refusals", run -> run.refusals);
+    }
+}

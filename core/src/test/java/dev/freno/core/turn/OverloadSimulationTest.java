@@ -1,0 +1,131 @@
+package dev.freno.core.turn;
+
+import static dev.freno.core.turn.SceneRuns.assertLagAndSpeed;
+
+import dev.freno.core.turn.SimulatedApp.Gate;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** If the application catches up beside one worker after an incident, it also does beside many workers with turns. */
+@Tag("slow")
+@ExtendWith(SceneTable.class)
+class OverloadSimulationTest {
+    private static SimulatedApp addJob(SimulatedStore store, Gate gate, int workers, double chunk) {
+        store.slowness = _ -> 0;
+        store.idleCountInterval = 1;
+        SimulatedApp app = store.addApp(workers, chunk);
+        app.gate = gate;
+        app.reusesTurns = true;
+        return app;
+    }
+
+    /** Judges the application's wait in the last five seconds, and the chunks at once while its requests queue. */
+    private static void assertRecovery(double seconds, Consumer<SimulatedStore> scene) {
+        SceneRuns.of(store -> {
+                    store.seconds = seconds;
+                    store.primary = new SimulatedPrimary(store.time);
+                    store.primary.measureWaitFrom = seconds - 5;
+                    scene.accept(store);
+                })
+                .show("chunks in overload", run -> run.chunksInOverload.getAverage())
+                .show("wait", run -> run.primary.longestWait());
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            gate,  pool, from, until, hold
+            WAIT,  16,   5,    20,    0.8
+            BLOCK, 16,   5,    20,    0.8
+            WAIT,  16,   -5,   15,    0.8
+            BLOCK, 16,   -5,   15,    0.8
+            WAIT,  16,   -10,  15,    0.8
+            WAIT,  16,   5,    125,   0.8
+            BLOCK, 16,   -5,   300,   0.8
+            WAIT,  5,    5,    20,    0.8
+            WAIT,  8,    -5,   15,    0.8
+            WAIT,  16,   5,    65,    3
+            WAIT,  16,   -5,   55,    3
+            WAIT,  16,   5,    20,    15
+            WAIT,  16,   -5,   15,    20
+            BLOCK, 16,   5,    35,    30
+            """)
+    void applicationCatchesUpAfterAStall(Gate gate, int pool, double from, double until, double hold) {
+        // Slow chunks were taken for idle threads, and the sessions of the exhausted pool became the normal number.
+        assertRecovery(until + (until - from) + 25, store -> {
+            addJob(store, gate, 16, 0.16);
+            store.primary.poolSize = pool;
+            store.primary.stall(from, until, hold);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            gate,  workers, chunk, tail, from, until
+            WAIT,  16,      0.16,  0,    5,    15
+            BLOCK, 16,      0.16,  0.5,  -5,   10
+            WAIT,  16,      0.16,  0.5,  5,    185
+            WAIT,  64,      0.02,  0,    5,    25
+            WAIT,  4,       0.16,  0,    -5,   25
+            WAIT,  16,      0.6,   0,    5,    25
+            """)
+    void applicationCatchesUpAfterASurge(Gate gate, int workers, double chunk, double tail, double from, double until) {
+        assertRecovery(until + 2 * (until - from) + 25, store -> {
+            addJob(store, gate, workers, chunk);
+            store.heavyTail = tail;
+            store.primary.idleTimeOfRequest = 0.05;
+            store.primary.requestRate = time -> time > from && time < until ? 130 : 50;
+        });
+    }
+
+    @Test
+    void jobThatStartsMinutesIntoAStallSparesTheApplication() {
+        assertRecovery(500, store -> {
+            addJob(store, Gate.WAIT, 16, 0.16).start = 280;
+            store.primary.stall(0, 300, 0.8);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WAIT", "BLOCK"})
+    void jobRegainsItsSpeedAfterAStall(Gate gate) {
+        assertLagAndSpeed(1, 0, store -> {
+            addJob(store, gate, 16, 0.16);
+            store.primary = new SimulatedPrimary(store.time);
+            store.primary.diskShareOfChunk = 0.001;
+            store.primary.stall(5, 20, 0.8);
+            store.measureWorkFrom = 50;
+            store.seconds = 70;
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            workers, idle threads, batch, new workers, from
+            16,      0,            0,     false,       -5
+            16,      0,            0,     false,       10
+            1,       31,           0,     false,       -5
+            1,       31,           0,     false,       10
+            4,       3,            0,     false,       10
+            4,       28,           4,     false,       10
+            8,       0,            20,    false,       10
+            4,       0,            0,     true,        -5
+            4,       0,            0,     true,        10
+            """)
+    void applicationThatIsOnlyBusierSlowsAJobBriefly(
+            int workers, int idleThreads, int batch, boolean hasNewWorkers, double from) {
+        assertLagAndSpeed(1, 0, store -> {
+            SimulatedApp app = addJob(store, Gate.WAIT, workers, 0.05);
+            app.reusesTurns = false;
+            app.idleThreads = idleThreads;
+            app.batchSize = batch;
+            app.hasNewWorkerForEachChunk = hasNewWorkers;
+            store.applicationSessions = _ -> store.time.now > from ? 20 : 0.5;
+            store.chunkJitter = 0.5;
+            store.seconds = 60;
+        });
+    }
+}

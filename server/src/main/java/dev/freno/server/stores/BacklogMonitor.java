@@ -9,6 +9,7 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.OnDemandProbing.WriteDemand;
+import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +29,14 @@ final class BacklogMonitor {
     private final WrittenBytesSampler sampler;
     private final Map<Replica, BacklogEstimator> estimators = new HashMap<>();
 
+    private @Nullable CountSource source;
+
+    /** The instant until which the counting loop sleeps. */
+    private long plannedCountNanos;
+
+    /** The primary's probe loop, and the loop that counts its bytes: the same one, or a {@link ByteCountConnection}. */
+    private record CountSource(ProbeLoop primary, ProbeLoop counter) {}
+
     /** A standby can appear in two lag metrics, each with its own threshold. */
     private record Replica(int metric, InstanceKey host) {}
 
@@ -37,22 +46,69 @@ final class BacklogMonitor {
         this.sampler = new WrittenBytesSampler(config);
     }
 
-    ProbeRequest nextProbe(long nowNanos) {
+    /** Returns the next probe for one of the loops that are connected to the store's only primary. */
+    ProbeRequest nextProbe(ProbeLoop loop, long nowNanos) {
+        if (source == null && loop.isOpen() && !estimators.isEmpty()) {
+            return new ProbeRequest(ProbeRequest.ProbeType.BYTE_COUNT_SETUP, 0);
+        }
+        if (source == null || !loop.equals(source.counter)) {
+            return ProbeRequest.NONE;
+        }
+        ProbeRequest count = nextCount(nowNanos);
+        plannedCountNanos = count.atNanos();
+        return count;
+    }
+
+    private ProbeRequest nextCount(long nowNanos) {
         return estimators.isEmpty() ? ProbeRequest.NONE : sampler.nextProbe(nowNanos);
     }
 
-    void recordConnection(InstanceKey server) {
-        sampler.forgetCountOf(server);
+    void startCounts(ProbeLoop primary, ProbeLoop counter) {
+        stopCounts();
+        source = new CountSource(primary, counter);
+        restartCounts();
+    }
+
+    /** Discards the previous count, which a new connection's counts cannot be compared with. */
+    void restartCounts() {
+        sampler.restart();
+    }
+
+    /** Closes a second connection to the primary. The primary's probe loop can then start the counts anew. */
+    void stopCounts() {
+        if (source != null && !source.counter.equals(source.primary)) {
+            source.counter.close();
+        }
+        source = null;
+    }
+
+    /** A new privilege or a restored password takes effect only with a new login. */
+    void retryRejectedCounts() {
+        if (sampler.isRejected()) {
+            stopCounts();
+        }
+    }
+
+    /** After a new connection, another server may answer at the primary's address. */
+    void recordConnection(ProbeLoop loop) {
+        if (source != null && loop.equals(source.primary)) {
+            stopCounts();
+        }
     }
 
     void recordPrimaryPosition(@Nullable ReplicationPosition position, long nowNanos) {
         sampler.recordPosition(position, nowNanos);
+        wakeCounterIfDueSooner(nowNanos);
     }
 
-    void recordWrittenBytes(InstanceKey primary, OptionalLong count, long askedNanos, long nowNanos) {
-        long bytes = sampler.recordCount(primary, count, askedNanos, nowNanos);
+    void recordWrittenBytes(ProbeLoop loop, OptionalLong count, long askedNanos, long nowNanos) {
+        if (source == null || !loop.equals(source.counter)) {
+            return;
+        }
+        long bytes = sampler.recordCount(count, askedNanos, nowNanos);
         if (bytes > 0) {
-            estimators.values().forEach(estimator -> estimator.recordWrite((double) bytes, toSeconds(askedNanos)));
+            // A count that has waited for a commit includes that commit, so the time of the answer applies.
+            estimators.values().forEach(estimator -> estimator.recordWrite((double) bytes, toSeconds(nowNanos)));
             live.onDemandProbing().probeFrequently(nowNanos);
             publishBacklogs(nowNanos);
         }
@@ -82,12 +138,15 @@ final class BacklogMonitor {
     }
 
     /**
-     * Follows the requests of jobs, and returns whether the next count is now due sooner than planned.
+     * Follows the requests of jobs, and changes of the primary.
      *
-     * @param hasOnePrimary whether freno is connected to the one server whose writes the replicas apply
+     * @param primary the probe loop of the one server whose writes the replicas apply; null unless it is connected
      */
-    boolean runTimer(boolean hasOnePrimary, long nowNanos) {
-        long plannedNanos = nextProbe(nowNanos).atNanos();
+    void runTimer(@Nullable ProbeLoop primary, long nowNanos) {
+        if (source != null && !source.primary.equals(primary)) {
+            stopCounts();
+        }
+        boolean hasOnePrimary = primary != null;
         boolean lacksBytes = !hasOnePrimary || sampler.isRejected();
         WriteDemand demand = live.onDemandProbing().takeWriteDemand();
         if (demand != WriteDemand.NONE) {
@@ -102,7 +161,15 @@ final class BacklogMonitor {
         } else {
             publishBacklogs(nowNanos);
         }
-        return nextProbe(nowNanos).atNanos() < plannedNanos;
+        wakeCounterIfDueSooner(nowNanos);
+    }
+
+    private void wakeCounterIfDueSooner(long nowNanos) {
+        long dueNanos = nextCount(nowNanos).atNanos();
+        if (source != null && dueNanos < plannedCountNanos) {
+            plannedCountNanos = dueNanos;
+            source.counter.wakeAt(nowNanos);
+        }
     }
 
     private void publishBacklogs(long nowNanos) {

@@ -1,7 +1,6 @@
 package dev.freno.server.stores;
 
 import dev.freno.core.position.ReplicationPosition;
-import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.stores.probe.ProbeRequest;
@@ -43,9 +42,7 @@ final class WrittenBytesSampler {
     private boolean isRejected;
     private boolean hasAdvanced;
     private @Nullable ReplicationPosition position;
-    private @Nullable Count previous;
-
-    private record Count(InstanceKey primary, long bytes) {}
+    private OptionalLong previous = OptionalLong.empty();
 
     WrittenBytesSampler(StoreConfig config) {
         double threshold = config.spec().metrics().stream()
@@ -61,7 +58,7 @@ final class WrittenBytesSampler {
     /** @param isWriteCertain true for a turn, and false for a plain check, which gh-ost also sends while idle */
     void recordDemand(boolean isWriteCertain, long nowNanos) {
         if (!hasDemand(nowNanos)) {
-            previous = null;
+            previous = OptionalLong.empty();
         }
         if (isWriteCertain || !hasDemand(nowNanos)) {
             writtenNanos = nowNanos;
@@ -95,15 +92,15 @@ final class WrittenBytesSampler {
     }
 
     /** After a new connection, another server may answer at the primary's address. */
-    void forgetCountOf(InstanceKey server) {
-        if (previous != null && previous.primary.equals(server)) {
-            previous = null;
-        }
+    void restart() {
+        previous = OptionalLong.empty();
+        countedNanos = LONG_AGO;
+        isRejected = false;
     }
 
     ProbeRequest nextProbe(long nowNanos) {
         // Even an idle primary is counted once, or its next burst would have no count to be compared with.
-        boolean needsFirstCount = previous == null && !isRejected;
+        boolean needsFirstCount = previous.isEmpty() && !isRejected;
         boolean isQuiet = !needsFirstCount && countedNanos - writtenNanos > QUIET_NANOS;
         if (!hasDemand(nowNanos) || (isQuiet && position != null)) {
             return ProbeRequest.NONE;
@@ -114,7 +111,7 @@ final class WrittenBytesSampler {
     }
 
     /** Records a count, and returns the bytes since the previous one; 0 after a rotation of the log or a reset. */
-    long recordCount(InstanceKey primary, OptionalLong bytes, long sentNanos, long nowNanos) {
+    long recordCount(OptionalLong bytes, long sentNanos, long nowNanos) {
         // A single slow answer is no reason to look away from a burst.
         long queryNanos = Math.min(lastQueryNanos, nowNanos - sentNanos);
         lastQueryNanos = nowNanos - sentNanos;
@@ -122,12 +119,12 @@ final class WrittenBytesSampler {
         isRejected = bytes.isEmpty();
         pauseNanos = isRejected ? RETRY_NANOS : Math.max(intervalNanos, PAUSE_PER_QUERY_TIME * queryNanos);
 
-        Count before = previous;
-        previous = isRejected ? null : new Count(primary, bytes.getAsLong());
-        if (before == null || previous == null || !before.primary.equals(primary) || previous.bytes <= before.bytes) {
+        OptionalLong before = previous;
+        previous = bytes;
+        if (before.isEmpty() || isRejected || !hasDemand(nowNanos) || bytes.getAsLong() <= before.getAsLong()) {
             return 0;
         }
         writtenNanos = nowNanos;
-        return previous.bytes - before.bytes;
+        return bytes.getAsLong() - before.getAsLong();
     }
 }

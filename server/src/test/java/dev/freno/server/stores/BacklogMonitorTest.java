@@ -6,8 +6,10 @@ import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
@@ -23,9 +25,11 @@ import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.check.TurnChecks;
+import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.turn.TurnAnswer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -282,6 +286,71 @@ class BacklogMonitorTest {
         primary.breaks = null;
         primary.writtenBytes = newCount;
         advanceSeconds(5);
+    }
+
+    @Test
+    void blockedCountDoesNotMakeTheReplicasLag() {
+        setup.threshold = 1;
+        primary.duringByteCount = () -> {};
+        start();
+        List<CheckReason> duringCommit = new ArrayList<>();
+        primary.duringByteCount = () -> {
+            primary.duringByteCount = () -> {};
+            advanceSeconds(5);
+            duringCommit.add(check());
+            isStalled = true;
+            write(BURST);
+            freno.advanceOneMillisecond();
+        };
+        write(100);
+        advanceSeconds(1);
+        advanceSeconds(1);
+
+        assertThat(duringCommit).containsExactly(CheckReason.OK);
+        assertThat(largestBacklog()).isGreaterThanOrEqualTo((double) BURST);
+    }
+
+    @Test
+    void connectionForCountsFollowsASwitchoverAndEndsWithTheStore() {
+        primary.duringByteCount = () -> {};
+        fast.duringByteCount = () -> {};
+        start();
+        assertThat(primary.open).isEqualTo(2);
+
+        primary.isReadOnly = true;
+        primary.replicatingFrom(fast.replicatingFrom());
+        slow.replicatingFrom(fast);
+        advanceSeconds(5);
+        assertThat(primary.open).isLessThan(2);
+        assertThat(fast.open).isEqualTo(2);
+
+        freno.close();
+        advanceSeconds(1);
+        assertThat(fast.open).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WRONG_PASSWORD, 1", "NO_CONNECTION_LEFT, 8"})
+    void refusedConnectionForCountsIsRetriedRarelyAndRefusesNothing(KnownProblem problem, long maxLogins) {
+        primary.duringByteCount = () -> {};
+        isWriting = true;
+        start();
+        primary.requests.clear();
+        primary.refuses = new ServerException(
+                ProbeFailureKind.AUTH, new ReadingExplanation("refused", problem), ReconnectPolicy.SLOWLY);
+        primary.duringByteCount = () -> {
+            throw new IllegalStateException("the test breaks this connection");
+        };
+        advanceSeconds(60);
+        assertThat(primary.countRequests("connect")).isBetween(1L, maxLogins);
+        assertThat(freno.live.lacksByteCounts()).isTrue();
+        assertThat(check()).isEqualTo(CheckReason.OK);
+
+        primary.refuses = null;
+        primary.duringByteCount = () -> {};
+        freno.store.retryRefusedLogins();
+        advanceSeconds(1);
+        assertThat(freno.live.lacksByteCounts()).isFalse();
     }
 
     @Test

@@ -35,6 +35,9 @@ final class MySqlSession extends SqlSession {
 
     private static final Duration MAX_DENIED_RECONNECT_DELAY = Duration.ofMinutes(1);
 
+    /** Below this {@code max_user_connections}, a connection for byte counts could take the one that a job needs. */
+    private static final int SUFFICIENT_CONNECTIONS = 5;
+
     private static final long NEVER = Long.MIN_VALUE;
 
     private final MySqlConnection connection;
@@ -124,7 +127,14 @@ final class MySqlSession extends SqlSession {
 
     @Override
     public OptionalLong countWrittenBytes() throws ServerException {
-        return runMetricQuery(replication::countWrittenBytes, _ -> OptionalLong.empty());
+        return runMetricQuery(
+                () -> dialect.runWithDialectFallback(replication::countWrittenBytes), _ -> OptionalLong.empty());
+    }
+
+    @Override
+    public boolean needsConnectionForByteCounts() throws ServerException {
+        String sql = "select @@max_user_connections not between 1 and " + (SUFFICIENT_CONNECTIONS - 1);
+        return !dialect.isMariaDb() && runQuery(() -> connection.queryValue(sql).equals("1"), _ -> true);
     }
 
     @Override

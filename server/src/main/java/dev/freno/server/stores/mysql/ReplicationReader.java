@@ -314,6 +314,7 @@ final class ReplicationReader {
 
     /** MariaDB shows the end of its binary log only with {@code BINLOG MONITOR}, but its status to every account. */
     OptionalLong countWrittenBytes() throws SQLException {
+        dialect.readServerId(); // fails on a new connection whose dialect was guessed wrongly
         if (dialect.isMariaDb()) {
             QueryResult status = connection.query("show global status like 'Binlog_bytes_written'");
             return status.rowCount() == 0
@@ -333,7 +334,8 @@ final class ReplicationReader {
             return new WritePosition(galera, galera == null || !ServerDialect.isVariableOff(readOnly));
         }
         boolean isMariaDb = dialect.isMariaDb();
-        @Nullable Object[] variables = connection
+        @Nullable
+        Object[] variables = connection
                 .query(
                         isMariaDb
                                 ? "select @@global.read_only, @@log_bin, concat(@@gtid_binlog_pos, ';', @@gtid_binlog_state)"

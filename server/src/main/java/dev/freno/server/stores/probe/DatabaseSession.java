@@ -23,7 +23,8 @@ public interface DatabaseSession extends AutoCloseable {
      * @param askedNanos the timestamp for the reading
      * @return null if one probe gives no reading, such as the first of the two samples that a rate needs
      */
-    @Nullable MetricReading readMetric(int metric, long askedNanos) throws ServerException;
+    @Nullable
+    MetricReading readMetric(int metric, long askedNanos) throws ServerException;
 
     /**
      * Reads a metric of a primary's consumers, such as replication slots, and returns the readings by consumer name.
@@ -56,6 +57,11 @@ public interface DatabaseSession extends AutoCloseable {
      */
     default OptionalLong countWrittenBytes() throws ServerException {
         return OptionalLong.empty();
+    }
+
+    /** Returns whether {@link #countWrittenBytes} can wait for a lock, and the account can spare a connection for it. */
+    default boolean needsConnectionForByteCounts() throws ServerException {
+        return false;
     }
 
     /** Reads how much each database account has written on a primary. */

@@ -25,6 +25,8 @@ public sealed interface ProbeResult {
 
     record StandbyOrSlotMetrics(Map<InstanceKey, StandbyOrSlotReading> followers) implements ProbeResult {}
 
+    record ByteCountSetup(boolean needsOwnConnection) implements ProbeResult {}
+
     record WrittenBytes(OptionalLong count) implements ProbeResult {}
 
     record ActiveSessions(OptionalInt count) implements ProbeResult {}
@@ -38,6 +40,7 @@ public sealed interface ProbeResult {
             case METRIC_OF_FOLLOWERS ->
                 new StandbyOrSlotMetrics(session.readStandbyOrSlotMetrics(request.metric(), askedNanos));
             case ACTIVE_SESSIONS -> new ActiveSessions(session.countActiveSessions());
+            case BYTE_COUNT_SETUP -> new ByteCountSetup(session.needsConnectionForByteCounts());
             case WRITTEN_BYTES -> new WrittenBytes(session.countWrittenBytes());
             case CONNECT_AGAIN -> throw new IllegalArgumentException("nothing to ask: " + request);
         };

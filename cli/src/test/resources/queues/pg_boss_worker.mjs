@@ -12,6 +12,7 @@ for (let number = 0; number < Number(process.env.TASKS); number++) {
 
 // Regression: the recipe passed the job itself, while boss.work passes an array.
 async function backfill([job]) {
+  job.signal.throwIfAborted(); // boss.work sets the signal in pg-boss 12, but boss.fetch does not
   if (job.data.fails) throw new Error("this task fails");
   const { retryCount } = await boss.getJobById("bulk", job.id);
   console.log(`ran ${job.data.number} after ${retryCount} retries`);

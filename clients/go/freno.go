@@ -46,6 +46,8 @@ const (
 	timeBetweenTurnRequests = 50 * time.Millisecond
 	// Calls of Turn that follow each other this closely are a loop over rows.
 	timeBetweenRows = 5 * time.Millisecond
+	// A chunk that outlasts its turn by this much reports its end, or the node would take its worker for idle.
+	timeOfLongChunk = 200 * time.Millisecond
 	// A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 	timeToRepeatRule   = 30 * time.Second
 	timeToReportNoTurn = 30 * time.Second
@@ -225,8 +227,11 @@ func (p *Permission) RetryAfter(ctx context.Context) (time.Duration, error) {
 }
 
 // mergeStores returns each store once. All workers take their turns in this order, so that two workers cannot block
-// each other.
+// each other. The own stores must already be in that order.
 func mergeStores(own, others []*storeChecks) []*storeChecks {
+	if len(others) == 0 {
+		return own
+	}
 	merged := append([]*storeChecks{}, own...)
 	for _, s := range others {
 		if !containsStore(own, s) {
@@ -308,14 +313,17 @@ func (w *worker) endTurns(stores []*storeChecks) {
 // takeTurns waits for the stores of a Permission, and for those of the enclosing calls of Turn.
 func (w *worker) takeTurns(ctx context.Context, own []*storeChecks) error {
 	stores := mergeStores(own, w.chunkStores)
-	queueName, mayReuse := "", ctx.Err() == nil
+	mayReuse := ctx.Err() == nil
 	for _, s := range stores {
 		t := w.turnOn(s)
 		mayReuse = mayReuse && t.isFrom(s) && time.Now().Before(t.reusableUntil)
-		queueName += s.app + "/" + s.key + "/" + strconv.FormatBool(s.lowPriority) + "/"
 	}
 	if mayReuse {
 		return nil
+	}
+	queueName := ""
+	for _, s := range stores {
+		queueName += s.app + "/" + s.key + "/" + strconv.FormatBool(s.lowPriority) + "/"
 	}
 	turnCtx := ctx // ends when the worker needs no turn any more
 	if deadline, hasDeadline := ctx.Deadline(); hasDeadline {
@@ -392,10 +400,11 @@ func (t *turn) end() {
 	t.store, t.permittedAt = nil, time.Time{}
 }
 
-// leaveChunk ends the turn. A tight loop of short chunks parks its turn instead, to save two requests a row. That turn
+// leaveChunk ends the turn. A tight loop of short chunks parks its turn instead, until its next request. That turn
 // ends unless the worker soon waits again.
 func (t *turn) leaveChunk(began time.Time, mayPark bool) {
-	if mayPark && began.Sub(t.chunkEnded) < timeBetweenRows && t.store != nil && time.Now().Before(t.reusableUntil) {
+	isShort := t.store != nil && time.Since(t.reusableUntil) < timeOfLongChunk
+	if mayPark && isShort && began.Sub(t.chunkEnded) < timeBetweenRows {
 		t.endedByTimer = make(chan struct{})
 		t.idleTimer = time.AfterFunc(timeBetweenRows, func() {
 			t.end()

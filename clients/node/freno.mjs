@@ -24,6 +24,8 @@ const MILLIS_PER_QUESTION = 3000;
 const MILLIS_TO_END_TURN = 500;
 const MILLIS_BETWEEN_TURN_REQUESTS = 50; // prevents a busy loop if a node answers NO_TURN without waiting
 const MILLIS_BETWEEN_ROWS = 5; // blocks that follow each other this closely are a loop over rows
+// A block that outlasts its turn by this much reports its end, or the node would take its worker for idle.
+const MILLIS_OF_LONG_BLOCK = 200;
 // A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 const MILLIS_TO_REPEAT_RULE = 30_000;
 const MILLIS_TO_REPORT_NO_TURN = 30_000;
@@ -95,19 +97,21 @@ export class Permission {
     leases.forEach(({ store }, index) => context.set(store.key, claims[index]));
     let mayPark = false;
     try {
-      await new Wait(leases, this.#longestWait, this.#longestHold).takeTurns();
+      // The chunk never starts before this call has returned, whether or not a request is needed.
+      await (reuseTurns(leases) || new Wait(leases, this.#longestWait, this.#longestHold).takeTurns());
       const result = await CLAIMS.run(context, chunk);
       mayPark = true;
       return result;
     } finally {
       block.stores = block.workers = []; // for tasks that outlive the block
-      const returned = leases.map(async (lease, index) => {
+      const returned = leases.map((lease, index) => {
         const isUnshared = claims[index].isFree;
         claims[index].isFree = false;
-        if (mustEndTurn(lease)) await lease.worker.leaveBlock(began, mayPark && isUnshared);
-        if (isUnshared || lease.block) lease.release();
+        const ending = mustEndTurn(lease) && lease.worker.leaveBlock(began, mayPark && isUnshared);
+        const release = () => void ((isUnshared || lease.block) && lease.release());
+        return ending ? ending.then(release) : release();
       });
-      await Promise.all(returned);
+      if (returned.some(Boolean)) await Promise.all(returned);
     }
   }
 
@@ -117,7 +121,7 @@ export class Permission {
       this.#stores.includes(store) ? store.workers.claimWorker() : store.workers.borrowWorker(false),
     );
     try {
-      await new Wait(leases, this.#longestWait, this.#longestHold).takeTurns();
+      if (!reuseTurns(leases)) await new Wait(leases, this.#longestWait, this.#longestHold).takeTurns();
       await endTurns(leases.filter((lease) => !lease.isOwn && mustEndTurn(lease)));
     } finally {
       leases.forEach((lease) => lease.release());
@@ -147,6 +151,7 @@ export class Permission {
    * workers cannot block each other.
    */
   #listStores() {
+    if (this.#stores.length === 1 && !CLAIMS.getStore()) return this.#stores;
     const enclosing = [...(CLAIMS.getStore()?.values() ?? [])].flatMap(({ block }) => block?.stores ?? []);
     const storesByKey = new Map([...enclosing, ...this.#stores].map((store) => [store.key, store]));
     return [...storesByKey.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
@@ -172,10 +177,6 @@ class Wait {
   }
 
   async takeTurns() {
-    this.#leases.forEach(({ worker }) => worker.unpark());
-    if (this.#leases.every(({ store, worker }) => store.allowsWithoutRequest(worker))) {
-      return;
-    }
     const queue = RequestQueue.find(this.#leases.map(({ store }) => store.queueName).join());
     const hasSlot = await this.#acquireSlot(queue);
     try {
@@ -340,6 +341,7 @@ class Worker {
   /** @type {Promise<unknown> | undefined} The end of the previous turn, which must not overtake the next request. */
   ending;
   #blockEnded = -Infinity;
+  #isParked = false;
   /** @type {NodeJS.Timeout | undefined} */
   #idleTimer;
 
@@ -355,24 +357,27 @@ class Worker {
   }
 
   /**
-   * A tight loop of short blocks parks its turn, to save two requests a row. That turn ends unless the worker soon waits again.
+   * A tight loop of short blocks parks its turn until its next request. That turn ends unless the worker soon waits again.
    *
    * @param {number} began
    * @param {boolean} mayPark
+   * @returns {Promise<unknown> | null} null if the turn is parked
    */
-  async leaveBlock(began, mayPark) {
-    this.unpark();
+  leaveBlock(began, mayPark) {
+    const now = performance.now();
     const isLoop = began - this.#blockEnded < MILLIS_BETWEEN_ROWS;
-    if (mayPark && isLoop && this.store && performance.now() < this.reusableUntil) {
-      this.#idleTimer = setTimeout(() => this.endTurn(), MILLIS_BETWEEN_ROWS);
-    } else {
-      await this.endTurn();
+    this.#isParked = mayPark && isLoop && this.store !== null && now < this.reusableUntil + MILLIS_OF_LONG_BLOCK;
+    if (!this.#isParked) {
+      return this.endTurn().then(() => (this.#blockEnded = performance.now()));
     }
-    this.#blockEnded = performance.now();
+    this.#blockEnded = now;
+    this.#idleTimer ??= setTimeout(() => this.#isParked && this.endTurn(), MILLIS_BETWEEN_ROWS);
+    this.#idleTimer.refresh();
+    return null;
   }
 
   unpark() {
-    clearTimeout(this.#idleTimer);
+    this.#isParked = false;
   }
 }
 
@@ -634,6 +639,16 @@ class Store {
  */
 function mustEndTurn({ isOwn, block, worker }) {
   return isOwn || !block?.workers.includes(worker);
+}
+
+/**
+ * Takes parked turns back, and returns whether all stores allow a write without a request.
+ *
+ * @param {Lease[]} leases
+ */
+function reuseTurns(leases) {
+  leases.forEach(({ worker }) => worker.unpark());
+  return leases.every(({ store, worker }) => store.allowsWithoutRequest(worker));
 }
 
 /** @param {Lease[]} leases */

@@ -44,6 +44,8 @@ _SECONDS_PER_QUESTION = 3
 _SECONDS_TO_END_TURN = 0.5
 _SECONDS_BETWEEN_TURN_REQUESTS = 0.05  # prevents a busy loop if a node answers NO_TURN without waiting
 _SECONDS_BETWEEN_ROWS = 0.005  # blocks that follow each other this closely are a loop over rows
+# A block that outlasts its turn by this much reports its end, or the node would take its worker for idle.
+_SECONDS_OF_LONG_BLOCK = 0.2
 # A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 _SECONDS_TO_REPEAT_RULE = 30
 _SECONDS_TO_REPORT_NO_TURN = 30
@@ -99,6 +101,7 @@ class Permission:
         """
         names = [store] if isinstance(store, str) else list(store)
         self._stores = [_Store(app, name, low_priority) for name in names or [""]]
+        self._sorted_stores = sorted(self._stores, key=lambda store: store.key)
         self._longest_wait, self._longest_hold = longest_wait, longest_hold
 
     def turn(self) -> _Block:
@@ -146,8 +149,9 @@ class _Block:
         self._open()
 
     def __exit__(self, error_type: object, error: object, trace: object) -> None:
-        _end_turns(self._close(has_failed=error is not None))
-        self._record_end()
+        if ending := self._close(has_failed=error is not None):
+            _end_turns(ending)
+            self._record_end()
 
     async def __aenter__(self) -> None:
         self.wait = _Wait(self._permission, asyncio.current_task())
@@ -155,8 +159,9 @@ class _Block:
         self._open()
 
     async def __aexit__(self, error_type: object, error: object, trace: object) -> None:
-        await _end_turns_async(self._close(has_failed=error is not None))
-        self._record_end()
+        if ending := self._close(has_failed=error is not None):
+            await _end_turns_async(ending)
+            self._record_end()
 
     def __call__(self, function: _Function) -> _Function:
         """As a decorator, runs each call of the function in a block."""
@@ -176,14 +181,15 @@ class _Block:
         _OPEN_BLOCKS.set((*_find_open_blocks(), self))
 
     def _close(self, has_failed: bool) -> list[_Turn]:
-        """Returns the turns to end now. A tight loop of short blocks keeps its turn, to save two requests a row."""
+        """Returns the turns to end now. A tight loop of short blocks keeps its turn until its next request."""
         self.is_open = False
         _OPEN_BLOCKS.set(_find_open_blocks())
         ending = []
         for turn in self.wait.own_turns + self.wait.borrowed_turns:
             is_loop = self.wait.began - turn.block_ended < _SECONDS_BETWEEN_ROWS
             turn.block_ended = time.monotonic()
-            if has_failed or not (is_loop and turn.is_reusable() and _process().park_turn(turn)):
+            is_short = turn.block_ended < turn.reusable_until + _SECONDS_OF_LONG_BLOCK
+            if has_failed or not (is_loop and is_short and turn.store and _process().park_turn(turn)):
                 ending.append(turn)
         return ending
 
@@ -205,24 +211,29 @@ class _Wait:
         self._hold = _Hold()
         self._is_cancelled = False
         self._worker_turns = turns = _process().find_turns(task)
-        enclosing = {turn: store for block in _find_open_blocks() for turn, store in block.wait.stores.items()}
-        stores_by_key = {store.key: store for store in [*enclosing.values(), *permission._stores]}
-        self.stores: dict[_Turn, _Store] = {turns[key]: stores_by_key[key] for key in sorted(stores_by_key)}
-        self.own_turns: list[_Turn] = [turns[store.key] for store in permission._stores]
-        # A task that was started inside a block replaces its parent's turns, because the parent may be awaiting it.
-        self._parent_turns = [turn for turn in enclosing if turn not in self.stores]
-        self.borrowed_turns: list[_Turn] = [
-            turn for turn in self.stores if turn not in enclosing and turn not in self.own_turns
-        ]
+        self.stores: dict[_Turn, _Store] = {turns[store.key]: store for store in permission._sorted_stores}
+        self.own_turns: list[_Turn] = list(self.stores)
+        self.borrowed_turns: list[_Turn] = []
+        self._parent_turns: list[_Turn] = []
+        if _OPEN_BLOCKS.get():
+            self._add_enclosing_stores()
         for turn in self.stores:
             turn.is_parked = False
 
+    def _add_enclosing_stores(self) -> None:
+        enclosing = {turn: store for block in _find_open_blocks() for turn, store in block.wait.stores.items()}
+        stores_by_key = {store.key: store for store in [*enclosing.values(), *self.stores.values()]}
+        self.stores = {self._worker_turns[key]: stores_by_key[key] for key in sorted(stores_by_key)}
+        # A task that was started inside a block replaces its parent's turns, because the parent may be awaiting it.
+        self._parent_turns = [turn for turn in enclosing if turn not in self.stores]
+        self.borrowed_turns = [turn for turn in self.stores if turn not in enclosing and turn not in self.own_turns]
+
     def take_turns(self) -> None:
+        if self._needs_no_request():
+            return
         with suppress(RuntimeError):  # no event loop runs in this thread
             asyncio.get_running_loop()
             _warn_once("this call blocks the event loop, whose tasks share one turn: use async with permission.turn()")
-        if self._needs_no_request():
-            return
         try:
             _end_turns(self._parent_turns)
             while not self._try_all_stores():
@@ -267,7 +278,7 @@ class _Wait:
         return await queue.slots.acquire()
 
     def _needs_no_request(self) -> bool:
-        return all(store.allows_without_request(turn) for turn, store in self.stores.items())
+        return all(map(_Store.allows_without_request, self.stores.values(), self.stores))
 
     def _try_all_stores(self) -> bool:
         """Returns False if a store has refused writes while the worker had a turn on another store."""
@@ -380,11 +391,17 @@ class _Turn:
                 self.end()
 
 
+class _ThreadState(threading.local):
+    def __init__(self) -> None:
+        # A thread that reuses the identifier of a finished thread ends that thread's turn.
+        self.turns: dict[str, _Turn] = defaultdict(lambda: _Turn(f"{threading.get_ident():x}"))
+
+
 class _Process:
     """The workers and helper threads of one process. A forked child inherits none of them."""
 
     def __init__(self) -> None:
-        self._threads = threading.local()
+        self._thread = _ThreadState()
         self._tasks: WeakKeyDictionary[object, dict[str, _Turn]] = WeakKeyDictionary()
         self._task_queues: WeakValueDictionary[object, _TaskQueue] = WeakValueDictionary()
         self._short_requests = ThreadPoolExecutor(_MOST_SHORT_REQUESTS, "freno-request")
@@ -397,11 +414,7 @@ class _Process:
         """Returns the turns of an asyncio task, or with None, of the current thread, by store."""
         if task:
             return self._tasks.setdefault(task, defaultdict(lambda: _Turn(os.urandom(8).hex())))
-        # A thread that reuses the identifier of a finished thread ends that thread's turn.
-        turns: dict[str, _Turn] = vars(self._threads).setdefault(
-            "turns", defaultdict(lambda: _Turn(f"{threading.get_ident():x}"))
-        )
-        return turns
+        return self._thread.turns
 
     def find_task_queue(self, stores: Iterable[_Store]) -> _TaskQueue:
         key = (asyncio.get_running_loop(), *((store.app, store.key, *store.priority) for store in stores))
@@ -587,7 +600,8 @@ def _process() -> _Process:
 
 def _find_open_blocks() -> tuple[_Block, ...]:
     """A task can outlive the block that has started it."""
-    return tuple(block for block in _OPEN_BLOCKS.get() if block.is_open)
+    blocks = _OPEN_BLOCKS.get()
+    return blocks and tuple([block for block in blocks if block.is_open])
 
 
 def _end_turns(turns: Iterable[_Turn]) -> None:

@@ -44,6 +44,7 @@ module Freno
       @stores = Array(store).map { |name| Store.new(app, name, low_priority) }
       raise ArgumentError, "freno: an app and a store need a name" if @stores.empty?
 
+      @sorted_stores = sort_stores(@stores)
       @longest_wait = longest_wait
       @longest_hold = longest_hold
     end
@@ -52,22 +53,20 @@ module Freno
     # they would keep their locks during the wait.
     def turn
       began = now
-      enclosing = worker.block_stores
-      wait
-      worker.block_stores = enclosing + @stores
+      current = worker
+      enclosing = current.block_stores
+      wait_as(current)
+      current.block_stores = enclosing + @stores
       yield
     ensure
-      worker.block_stores = enclosing if enclosing
+      current.block_stores = enclosing if enclosing
       @stores.each { |store| turn_on(store).leave_block(began) }
     end
 
     # Ends this worker's previous turn, and returns when the worker may write its next chunk, also to the stores of the
     # enclosing blocks.
     def wait
-      # All workers take their turns in the same order, so that two workers cannot block each other.
-      stores = (@stores + worker.block_stores).uniq(&:key).sort_by(&:key)
-      stores.each { |store| turn_on(store).unpark }
-      take_turns(stores) unless stores.all? { |store| turn_on(store).reusable_for?(store) }
+      wait_as(worker)
       nil
     end
 
@@ -84,6 +83,17 @@ module Freno
 
     private
 
+    def wait_as(current)
+      stores = current.block_stores.empty? ? @sorted_stores : sort_stores(@stores + current.block_stores)
+      stores.each { |store| turn_on(store, current).unpark }
+      take_turns(stores) unless stores.all? { |store| turn_on(store, current).reusable_for?(store) }
+    end
+
+    # All workers take their turns in the same order, so that two workers cannot block each other.
+    def sort_stores(stores)
+      stores.uniq(&:key).sort_by(&:key)
+    end
+
     # Thread#[] is local to the fiber. A forked child is a new worker.
     def worker
       current = Thread.current[:freno_worker]
@@ -92,8 +102,7 @@ module Freno
       Thread.current[:freno_worker] = Worker.new(Process.pid, SecureRandom.hex(8), {}, [])
     end
 
-    def turn_on(store)
-      current = worker
+    def turn_on(store, current = worker)
       current.turns_by_store[store.key] ||= Turn.new(current.id)
     end
 
@@ -130,6 +139,8 @@ module Freno
     include Clock
 
     SECONDS_BETWEEN_ROWS = 0.005 # blocks that follow each other this closely are a loop over rows
+    # A block that outlasts its turn by this much reports its end, or the node would take its worker for idle.
+    SECONDS_OF_LONG_BLOCK = 0.2
 
     attr_reader :worker_id
     attr_accessor :permitted_at # is also set by a permission that is no turn
@@ -164,10 +175,10 @@ module Freno
       store&.send_done(@worker_id)
     end
 
-    # A tight loop of short blocks keeps its turn, to save two requests a row.
+    # A tight loop of short blocks keeps its turn until its next request.
     def leave_block(began)
       is_loop = began - @block_ended < SECONDS_BETWEEN_ROWS
-      is_loop && @store && now < @reusable_until ? park : finish
+      is_loop && @store && now < @reusable_until + SECONDS_OF_LONG_BLOCK ? park : finish
       @block_ended = now
     end
 

@@ -46,6 +46,9 @@ class ClientBlocksIT {
             rows.turn()(lambda: 1 / 0)()
         for _ in range(20):
             with rows.turn(): pass
+        loop = Permission("loop", "a")
+        for _ in range(20):
+            with loop.turn(): pass
         """;
 
     private static final String RUBY = """
@@ -59,6 +62,7 @@ class ClientBlocksIT {
         rows = Permission.new("rows", "a")
         rows.turn { raise } rescue nil
         20.times { rows.turn {} }
+        Permission.new("loop", "a").then { |permission| 20.times { permission.turn {} } }
         """;
 
     private static final String JAVASCRIPT = """
@@ -76,6 +80,8 @@ class ClientBlocksIT {
         const rows = new Permission("rows", "a");
         await rows.turn(() => Promise.reject()).catch(() => {});
         for (let row = 0; row < 20; row++) await rows.turn(() => {});
+        const loop = new Permission("loop", "a");
+        for (let row = 0; row < 20; row++) await loop.turn(() => {});
         """;
 
     private static final String GO = """
@@ -92,6 +98,9 @@ class ClientBlocksIT {
         	if err := <-ended; err != nil {
         		log.Fatal(err)
         	}
+        }
+        for row := 0; row < 20; row++ {
+        	of("loop", "a").Turn(ctx, chunk)
         }
         rows := of("rows", "a")
         for row := 0; row < 20; row++ {
@@ -178,6 +187,11 @@ class ClientBlocksIT {
         assertThat(requests.get("refused")).startsWith("turn a", "turn b", "done a", "turn b");
         assertThat(holders.values()).allMatch(Set::isEmpty);
         assertThat(log).containsOnlyOnce("freno: list has had no turn on b for 30 seconds");
+        if (!language.equals("sh")) {
+            assertThat(requests.get("loop"))
+                    .as("a tight loop needs no done between its turns")
+                    .containsSequence("turn a", "turn a");
+        }
     }
 
     /** The tasks of one thread ended each other's turns, so the node could not limit them. */
@@ -255,6 +269,6 @@ class ClientBlocksIT {
             return NO_TURN;
         }
         running.add(worker);
-        return TURN;
+        return app.equals("loop") ? TURN.replace("600000", "0") : TURN;
     }
 }

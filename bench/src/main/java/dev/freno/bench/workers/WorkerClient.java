@@ -28,8 +28,11 @@ final class WorkerClient implements AutoCloseable {
     /** The gem raises {@code WaitedTooLong} at the refusal that follows ten seconds of pauses. */
     private static final int GEM_MAX_REFUSALS = 21;
 
-    /** Blocks that follow each other this closely are a loop over rows, and share a turn while it is reusable. */
+    /** Blocks that follow each other this closely are a loop over rows, and keep their turn until the next request. */
     private static final double LOOP_GAP_SECONDS = 0.005;
+
+    /** A block that outlasts its turn by this much reports its end even in such a loop. */
+    private static final double LONG_BLOCK_SECONDS = 0.2;
 
     private final List<SimpleHttpClient> nodes = new ArrayList<>();
     private final String checkPath;
@@ -97,7 +100,7 @@ final class WorkerClient implements AutoCloseable {
 
     /** Reports the end of the turn, if the worker writes in a block. */
     void endChunk() {
-        if (caller() == Caller.BLOCK && !(isLoop && clock.now() < permittedUntil)) {
+        if (caller() == Caller.BLOCK && !(isLoop && clock.now() < permittedUntil + LONG_BLOCK_SECONDS)) {
             var _ = counters.countRequest(nodes.getFirst().get(checkPath + "?worker=" + workerId + "&done"));
             permittedUntil = 0;
         }

@@ -124,6 +124,24 @@ public final class Throttler {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
+        if (TurnBlock.isOpenOnCurrentThread() || !reuseTurns()) {
+            awaitNewPermission(lastChunk);
+        }
+        permittedNanos.set(System.nanoTime());
+    }
+
+    /** Takes the thread's parked turns back, and returns whether they allow another chunk. A job may call this for each row. */
+    private boolean reuseTurns() {
+        for (StoreChecks checks : storeChecks) {
+            Worker worker = checks.workerOfCurrentThread();
+            if (!worker.unparkTurn().isDone() || !worker.mayReuseTurn()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void awaitNewPermission(Duration lastChunk) throws InterruptedException {
         CompletableFuture<Void> permission = permissionForCurrentThread(lastChunk);
         try {
             permission.get();
@@ -137,7 +155,6 @@ public final class Throttler {
                     ? new NotPermittedException(refused.answer())
                     : new IllegalStateException("a defect of freno's client", e.getCause());
         }
-        permittedNanos.set(System.nanoTime());
     }
 
     /** Waits like {@link #awaitPermission()}, and returns a turn to close after the chunk. */
@@ -163,9 +180,11 @@ public final class Throttler {
     }
 
     private List<StoreWorker> workersOfCurrentThread() {
-        return storeChecks.stream()
-                .map(checks -> new StoreWorker(checks, checks.workerOfCurrentThread()))
-                .toList();
+        List<StoreWorker> workers = new ArrayList<>(storeChecks.size());
+        for (StoreChecks checks : storeChecks) {
+            workers.add(new StoreWorker(checks, checks.workerOfCurrentThread()));
+        }
+        return workers;
     }
 
     /**

@@ -29,6 +29,10 @@ final class TurnBlock implements Throttler.Turn {
                 .toList();
     }
 
+    static boolean isOpenOnCurrentThread() {
+        return !OPEN_STORES.get().isEmpty();
+    }
+
     TurnBlock open() {
         for (StoreWorker worker : workers) {
             if (openStores.putIfAbsent(worker.store(), worker) == null) {
@@ -38,17 +42,26 @@ final class TurnBlock implements Throttler.Turn {
         return this;
     }
 
-    /** A tight loop of short blocks parks its turns instead of ending them, to save two requests a row. */
+    /** A tight loop of short blocks parks its turns until its next request. */
     @Override
     public void close() {
         addedStores.forEach(openStores::remove);
         addedStores.clear();
-        if (isLoop && workers.stream().allMatch(store -> store.worker().mayReuseTurn())) {
+        if (isLoop && mayParkTurns()) {
             workers.forEach(
                     store -> store.worker().parkTurn(() -> store.checks().endTurn(store.worker())));
         } else {
             StoreWorker.endTurns(workers).join();
         }
         workers.get(0).worker().recordBlockEnd();
+    }
+
+    private boolean mayParkTurns() {
+        for (StoreWorker store : workers) {
+            if (!store.worker().mayParkTurn()) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -18,6 +18,9 @@ final class Worker {
     /** Blocks of work that follow each other this closely are a loop over rows. */
     private static final long BETWEEN_ROWS_NANOS = Duration.ofMillis(5).toNanos();
 
+    /** A block that outlasts its turn by this much reports its end, or the node would take its worker for idle. */
+    private static final long LONG_BLOCK_NANOS = Duration.ofMillis(200).toNanos();
+
     private static final AtomicLong LAST_NUMBER = new AtomicLong();
     private static final ThreadLocal<String> THREAD_ID = ThreadLocal.withInitial(Worker::newId);
 
@@ -63,6 +66,11 @@ final class Worker {
     /** Returns whether the worker may write another chunk without a request. */
     boolean mayReuseTurn() {
         return holdsTurn.get() && System.nanoTime() - reusableUntilNanos < 0;
+    }
+
+    /** Returns whether a tight loop may keep the turn after a block that ends now. */
+    boolean mayParkTurn() {
+        return holdsTurn.get() && System.nanoTime() - reusableUntilNanos < LONG_BLOCK_NANOS;
     }
 
     boolean holdsTurn() {

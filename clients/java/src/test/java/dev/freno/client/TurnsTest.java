@@ -201,6 +201,26 @@ class TurnsTest {
         permitAfter(throttler, TURN);
     }
 
+    /** A tight loop of blocks sent done before each request, and so needed twice the requests of a loop that waits. */
+    @Test
+    void tightLoopOfBlocksAsksAgainWithoutEndingItsTurn() throws InterruptedException {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        CheckService node = target -> {
+            requests.add(target.endsWith("&done") ? "done" : "turn");
+            return new Check(target, new CompletableFuture<>()).answer(TURN).reply;
+        };
+        Throttler loop = Freno.in(node).throttler("archiver", "main1");
+
+        for (int row = 0; row < 100; row++) {
+            loop.awaitTurn().close();
+        }
+
+        Wait.until(
+                "the end of the last turn",
+                () -> requests.get(requests.size() - 1).equals("done"));
+        assertThat(requests).containsSequence("turn", "turn", "turn");
+    }
+
     /** The last block of a tight loop never ended its turn. */
     @Test
     void parkedTurnEndsIfNoBlockFollows() {

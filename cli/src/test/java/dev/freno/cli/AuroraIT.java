@@ -95,8 +95,13 @@ class AuroraIT {
     private void waitsForReaders(ServedDatabase freno, DatabaseServer writer, String url, String table) {
         writer.execute("update aurora.instances set millis = 30000 where server_id = 'db2'");
         freno.awaitRefusalAndNoApproval("THRESHOLD_EXCEEDED", "reader.db2");
-        String output = HeldJob.runUntilItReports("reader.db2 is 30 s behind", runTime -> startJob(url, runTime));
-        assertThat(output).contains("Watching replica reader.db2");
+        try (MovableJobClock clock = new MovableJobClock(home);
+                FrenoProcess job = startJob(url)) {
+            clock.advanceUntilPrinted(job, "reader.db2 is 30 s behind");
+            clock.expireRunTime();
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("Watching replica reader.db2").doesNotContain("Done: ");
+        }
         assertThat(writer.queryLong("select count(*) from " + table)).isOne();
         writer.execute("update aurora.instances set millis = 20 where server_id = 'db2'");
         try (FrenoProcess job = ServedDatabase.startFreno(home, "change", "--database", url, PURGE)) {
@@ -115,13 +120,13 @@ class AuroraIT {
     }
 
     private void refusesToStart(String url) {
-        try (FrenoProcess job = startJob(url, "--run-time=2s")) {
+        try (FrenoProcess job = startJob(url)) {
             assertThat(job.awaitExit()).isOne();
             assertThat(job.err()).contains("is an Aurora instance, and freno cannot list its readers");
         }
     }
 
-    private FrenoProcess startJob(String url, String runTimeFlag) {
-        return ServedDatabase.startFreno(home, "change", "--database", url, runTimeFlag, PURGE);
+    private FrenoProcess startJob(String url) {
+        return ServedDatabase.startFreno(home, "change", "--database", url, MovableJobClock.RUN_TIME_FLAG, PURGE);
     }
 }

@@ -98,17 +98,20 @@ class ChangePostgresIT {
         int rows = 60_000;
         growTableTo(rows);
         lab.standby(0).pauseReplay();
-        try {
-            String output = HeldJob.runUntilItReports(
-                    "Held for ",
-                    runTime -> change(
-                            directory,
-                            "--max-lag=100ms",
-                            runTime,
-                            "--chunk-time=1ms",
-                            "--delete-from=t",
-                            "--where=old"));
-            assertThat(output).contains("Watching replica ", "Stopped at ");
+        try (MovableJobClock clock = new MovableJobClock(directory);
+                FrenoProcess job = change(
+                        directory,
+                        "--max-lag=100ms",
+                        MovableJobClock.RUN_TIME_FLAG,
+                        "--chunk-time=1ms",
+                        "--delete-from=t",
+                        "--where=old")) {
+            clock.advanceUntilPrinted(job, "held for ");
+            clock.expireRunTime();
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out())
+                    .contains("Watching replica ", "Stopped at ", "Held for ")
+                    .doesNotContain("Done: ");
             assertThat(count("old")).isPositive();
         } finally {
             lab.standby(0).resumeReplay();

@@ -218,8 +218,16 @@ abstract class ChangeRunContract {
     /** Regression: cron sent no mail about a job that could not change a row, night after night. */
     @Test
     void quietJobReportsThatItsTimeRanOutBeforeAnyChange(@TempDir Path directory) {
-        try (FrenoProcess job = startChangeCommand(
-                directory, "--quiet", "--run-time=1s", "--delete-from=orders", "--where", slowKeySearchCondition())) {
+        try (MovableJobClock clock = new MovableJobClock(directory);
+                FrenoProcess job = startChangeCommand(
+                        directory,
+                        "--quiet",
+                        MovableJobClock.RUN_TIME_FLAG,
+                        "--delete-from=orders",
+                        "--where",
+                        slowKeySearchCondition())) {
+            awaitSleepingStatement(true);
+            clock.expireRunTime();
             assertThat(job.awaitExit()).as(job.logs()).isZero();
             assertThat(job.out()).contains("Stopped", "0 rows deleted");
         }
@@ -242,14 +250,17 @@ abstract class ChangeRunContract {
 
     @Test
     void runTimeLimitCancelsASlowDryRunOnTheServer(@TempDir Path directory) {
-        try (FrenoProcess job = startChangeCommand(
-                directory,
-                "--dry-run",
-                "--json",
-                "--run-time=1s",
-                "--delete-from=orders",
-                "--where",
-                slowKeySearchCondition())) {
+        try (MovableJobClock clock = new MovableJobClock(directory);
+                FrenoProcess job = startChangeCommand(
+                        directory,
+                        "--dry-run",
+                        "--json",
+                        MovableJobClock.RUN_TIME_FLAG,
+                        "--delete-from=orders",
+                        "--where",
+                        slowKeySearchCondition())) {
+            awaitSleepingStatement(true);
+            clock.expireRunTime();
             assertThat(job.awaitExit()).as(job.logs()).isZero();
             assertThat(job.err())
                     .contains("Stopped before the end of the dry run")
@@ -438,16 +449,18 @@ abstract class ChangeRunContract {
     void quietPurgeReportsTheLockedRowThatItHasLeft(@TempDir Path directory) throws SQLException {
         try (Connection holder = databases.connect("job")) {
             TwinDatabases.execute(holder, List.of("begin", "select 1 from orders where id = 1 for update"));
-            String output = "";
-            for (int seconds = 3; queryLong("select count(*) from orders") > 1; seconds *= 2) {
-                assertThat(seconds).as(output).isLessThan(60);
-                try (FrenoProcess job = startChangeCommand(
-                        directory, "--quiet", "--run-time", seconds + "s", "DELETE FROM orders WHERE total > 0")) {
-                    assertThat(job.awaitExit()).as(job.logs()).isZero();
-                    output = job.out();
-                }
+            try (MovableJobClock clock = new MovableJobClock(directory);
+                    FrenoProcess job = startChangeCommand(
+                            directory,
+                            "--quiet",
+                            MovableJobClock.RUN_TIME_FLAG,
+                            "DELETE FROM orders WHERE total > 0")) {
+                Eventually.eventually(
+                        "only the locked row is left", () -> queryLong("select count(*) from orders") == 1);
+                clock.expireRunTime();
+                assertThat(job.awaitExit()).as(job.logs()).isZero();
+                assertThat(job.out()).contains("The job has not changed 1 locked row of orders yet.");
             }
-            assertThat(output).contains("The job has not changed 1 locked row of orders yet.");
         }
     }
 
@@ -491,8 +504,11 @@ abstract class ChangeRunContract {
                 "-c",
                 "TERM=xterm SHELL=/bin/bash exec script -qec \"stty cols 200 rows 50; ${*@Q}\" /dev/null",
                 "bash");
-        try (FrenoProcess job = startChangeCommandThrough(
-                inTerminal, "job", directory, "--run-time=9s", "DELETE FROM orders WHERE total > 35")) {
+        try (MovableJobClock clock = new MovableJobClock(directory);
+                FrenoProcess job = startChangeCommandThrough(
+                        inTerminal, "job", directory, "--run-time=9s", "DELETE FROM orders WHERE total > 35")) {
+            Eventually.eventually("the warning", NodeFixture.SOON, job::out, out -> out.contains("Ctrl-C within"));
+            clock.advance(Duration.ofSeconds(9));
             assertThat(job.awaitExit()).as(job.logs()).isZero();
             assertThat(job.out()).contains("0 rows");
         }

@@ -56,8 +56,10 @@ public final class FrenoProcess implements AutoCloseable {
     }
 
     private static FrenoProcess start(List<String> by, int chunkRows, Path directory, String... arguments) {
+        List<String> jvmOptions = new ArrayList<>(MovableJobClock.jvmOptions(directory));
+        jvmOptions.add("-Dfreno.test.chunkRows=" + chunkRows);
         List<String> line = new ArrayList<>(by);
-        line.addAll(InstalledProgram.commandLine(chunkRows));
+        line.addAll(InstalledProgram.commandLine(jvmOptions));
         line.addAll(Arrays.asList(arguments));
         try {
             Path out = Files.createTempFile(directory, "out-", ".log");

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -26,28 +27,25 @@ final class InstalledProgram {
 
     /** Returns the command line that starts freno in a separate JVM, without freno's arguments. */
     static List<String> commandLine() {
-        return commandLine(0);
+        return commandLine(List.of());
     }
 
-    /** @param chunkRows the size of all chunks of {@code freno change}; 0 to adapt the size to their duration */
-    static List<String> commandLine(int chunkRows) {
-        String chunkSize = "-Dfreno.test.chunkRows=" + chunkRows;
+    /** @param jvmOptions further options for the JVM, which must not contain spaces */
+    static List<String> commandLine(List<String> jvmOptions) {
+        List<String> options = new ArrayList<>(jvmOptions);
         // A dozen of these processes run at once, each for seconds, so the optimizing compiler would only waste CPU.
-        String options = "-XX:TieredStopAtLevel=1";
-        return System.getProperty(JAR) == null
-                ? List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "@" + FrenoProcess.PROJECT.resolve("packaging/tree/lib/node.options"),
-                        options,
-                        chunkSize,
-                        "--enable-native-access=ALL-UNNAMED", // The jar's manifest would set this.
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "dev.freno.cli.Freno")
-                : List.of(
-                        "/usr/bin/env",
-                        "FRENO_JAVA_OPTS=" + options + " " + chunkSize,
-                        installDirectory() + "/bin/freno");
+        options.add("-XX:TieredStopAtLevel=1");
+        if (System.getProperty(JAR) != null) {
+            return List.of(
+                    "/usr/bin/env", "FRENO_JAVA_OPTS=" + String.join(" ", options), installDirectory() + "/bin/freno");
+        }
+        List<String> line = new ArrayList<>();
+        line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        line.add("@" + FrenoProcess.PROJECT.resolve("packaging/tree/lib/node.options"));
+        line.addAll(options);
+        line.add("--enable-native-access=ALL-UNNAMED"); // The jar's manifest would set this.
+        line.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.freno.cli.Freno"));
+        return line;
     }
 
     /** Returns the installation directory. The first test process to call this installs freno; the others wait. */

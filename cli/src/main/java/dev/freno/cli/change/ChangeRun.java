@@ -53,6 +53,7 @@ public final class ChangeRun {
     private final ProgressPrinter view;
     private final RunTracker tracker;
     private final StopSwitch stop = new StopSwitch();
+    private final RunClock runClock = RunClock.ofThisProcess();
     private Database database;
 
     /** The session of {@link #logIn}, on which the servers are verified and the first job runs; null before the login. */
@@ -105,9 +106,9 @@ public final class ChangeRun {
         this.database = new Database(url.withSessionName(isDryRun ? "freno dry run" : identity.sessionName()));
         this.dryRunRows = isDryRun ? RowTotals.NONE : null;
         this.output = output;
-        this.log = new RunLog(output.terminal(), output.isQuiet(), System::currentTimeMillis);
+        this.log = new RunLog(output.terminal(), output.isQuiet(), runClock::epochMillis);
         this.view = new ProgressPrinter(log);
-        this.tracker = new RunTracker(view, change.pastTenseVerb(), System::currentTimeMillis);
+        this.tracker = new RunTracker(view, change.pastTenseVerb(), runClock::epochMillis);
     }
 
     /** Sets the deadline of {@code --until}. Call it before {@link #run}. */
@@ -270,6 +271,7 @@ public final class ChangeRun {
                     tracker,
                     stop,
                     new JobWaits(stop),
+                    runClock,
                     !output.isQuiet(),
                     log.hasProgressLine());
             connectStopSwitch(run);
@@ -298,11 +300,11 @@ public final class ChangeRun {
                         StopCause.KILLED_SESSION,
                         "an administrator has ended the job's session in the database, so the job has stopped"));
         if (change.timing().runTimeLimit() != null) {
-            stop.requestStopAfter(change.timing().runTimeLimit());
+            stop.requestStopAfter(change.timing().runTimeLimit(), runClock);
         }
         if (deadline != null) {
             view.printLine(deadline.describe(change.timing().runTimeLimit()));
-            stop.requestStopAfter(deadline.timeLeft());
+            stop.requestStopAfter(deadline.timeLeft(), runClock);
         }
         stop.onStopRequested(
                 () -> run.watcher().canceller().startCancelling(change.timing().statementTimeout()));

@@ -46,6 +46,10 @@ final class JobWaits {
         await(new CompletableFuture<>(), time);
     }
 
+    void await(Future<?> event) throws InterruptedException {
+        await(event, FOREVER);
+    }
+
     /** Waits until a future is complete, but no longer than the given time. */
     void await(Future<?> event, Duration longest) throws InterruptedException {
         beginWait();

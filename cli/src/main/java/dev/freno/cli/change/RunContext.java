@@ -28,7 +28,7 @@ record RunContext(
         RunTracker tracker,
         StopSwitch stop,
         JobWaits waits,
-
+        RunClock clock,
         boolean countsRows,
         boolean isWatchedByPerson) {
 

@@ -35,7 +35,7 @@ final class ShareOfTable {
             run.view()
                     .printLine("Warning: this deletes more than nine tenths of the table. If that is a mistake, press"
                             + " Ctrl-C within " + TIME_FOR_CTRL_C.toSeconds() + " seconds.");
-            run.waits().sleep(TIME_FOR_CTRL_C);
+            run.waits().await(run.clock().startTimer(TIME_FOR_CTRL_C));
         }
     }
 }

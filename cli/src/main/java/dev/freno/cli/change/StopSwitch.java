@@ -3,7 +3,6 @@ package dev.freno.cli.change;
 import dev.freno.cli.change.status.StopCause;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,18 +28,20 @@ final class StopSwitch {
         stop.complete(new Stop(cause, message));
     }
 
-    /** Sets a time limit. It uses the JDK's timer, which neither a hanging server nor a blocked terminal can delay. */
-    void requestStopAfter(Duration limit) {
-        var _ = stop.completeOnTimeout(new Stop(StopCause.DEADLINE, null), limit.toMillis(), TimeUnit.MILLISECONDS);
+    /** Sets a time limit. */
+    void requestStopAfter(Duration limit, RunClock clock) {
+        var _ = clock.startTimer(limit).thenRun(() -> requestStop(StopCause.DEADLINE));
     }
 
     /** Returns the message of {@link #requestStopFromOutside}; null if the run has not been stopped in that way. */
-    @Nullable String outsideMessage() {
+    @Nullable
+    String outsideMessage() {
         return stop.isDone() ? stop.join().outsideMessage() : null;
     }
 
     /** Returns why the stop was requested; null if no stop was requested. */
-    @Nullable StopCause stopCause() {
+    @Nullable
+    StopCause stopCause() {
         return stop.isDone() ? stop.join().cause() : null;
     }
 

@@ -35,7 +35,7 @@ class StopSwitchTest {
 
     @Test
     void timeLimitEndsTheCurrentWait() {
-        stop.requestStopAfter(Duration.ofMillis(10));
+        stop.requestStopAfter(Duration.ofMillis(10), RunClock.SYSTEM);
         assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> waits.sleep(Duration.ofDays(1)));
         assertThat(stop.stopCause()).isEqualTo(StopCause.DEADLINE);
     }

@@ -72,8 +72,14 @@
 
     <!-- Tests with these tags run only in .ci/run, or on request: see CONTRIBUTING.md. -->
     <excludedGroups>mysql | slow</excludedGroups>
-    <!-- Only slow tests need the example projects, which Maven's invoker builds. -->
-    <invoker.skip>true</invoker.skip>
+    <!-- Leaves out the class archives, the client's tests on Java 17, and the example projects, which Maven's invoker builds. -->
+    <test.onlyQuick>true</test.onlyQuick>
+    <invoker.skip>${test.onlyQuick}</invoker.skip>
+    <!-- A test that takes longer prints a thread dump, and is interrupted. -->
+    <test.timeout>10m</test.timeout>
+    <!-- Ends a JVM whose test ignores that interrupt. Counts seconds from the start of the JVM. -->
+    <surefire.timeout>900</surefire.timeout>
+    <failsafe.timeout>${surefire.timeout}</failsafe.timeout>
     <!-- What tests log goes to CLASS-output.txt beside their reports, so that the console shows only results. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- How many classes of unit tests run side by side, in one process. -->
@@ -438,6 +444,9 @@
           <!-- Unit test classes mostly wait, so they run side by side in one JVM, unless they are @Isolated. -->
           <properties>
             <configurationParameters>
+              junit.jupiter.execution.timeout.default = ${test.timeout}
+              junit.jupiter.execution.timeout.threaddump.enabled = true
+              junit.jupiter.execution.timeout.mode = disabled_on_debug
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
               junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
@@ -494,6 +503,9 @@
           <!-- Only for classes with @Execution(CONCURRENT). Nodes of a raft group would lose their leaders, and take longer. -->
           <properties>
             <configurationParameters>
+              junit.jupiter.execution.timeout.default = ${test.timeout}
+              junit.jupiter.execution.timeout.threaddump.enabled = true
+              junit.jupiter.execution.timeout.mode = disabled_on_debug
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
               junit.jupiter.execution.parallel.config.strategy = fixed
@@ -615,7 +627,8 @@
       <id>slow</id>
       <properties>
         <excludedGroups>mysql</excludedGroups>
-        <invoker.skip>false</invoker.skip>
+        <test.onlyQuick>false</test.onlyQuick>
+        <surefire.timeout>3600</surefire.timeout>
       </properties>
     </profile>
     <profile>
@@ -628,7 +641,8 @@
       </activation>
       <properties>
         <excludedGroups/>
-        <invoker.skip>false</invoker.skip>
+        <test.onlyQuick>false</test.onlyQuick>
+        <surefire.timeout>3600</surefire.timeout>
       </properties>
     </profile>
     <profile>

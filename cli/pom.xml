@@ -79,6 +79,7 @@
           <systemPropertyVariables>
             <!-- The tests start many processes of the command, and start them from here. -->
             <freno.jar>${project.build.directory}/freno/lib/freno.jar</freno.jar>
+            <freno.skipArchives>${test.onlyQuick}</freno.skipArchives>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -119,6 +119,9 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
+                  <!-- Runs together with the slow tests, and then has all unit tests, whichever tags are selected. -->
+                  <skip>${test.onlyQuick}</skip>
+                  <groups>any() | none()</groups>
                   <jvm>${env.JAVA17_HOME}/bin/java</jvm>
                   <reportsDirectory>${project.build.directory}/java17-reports</reportsDirectory>
                 </configuration>

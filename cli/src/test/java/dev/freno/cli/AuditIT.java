@@ -6,10 +6,12 @@ import dev.freno.lab.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node whose audit log is required, so that the node must refuse a command that it cannot log. */
+@Tag("slow")
 class AuditIT {
     @TempDir
     private Path directory;

@@ -6,10 +6,12 @@ import dev.freno.lab.Eventually;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Also has the tests of output that does not depend on the kind of database. */
+@Tag("slow")
 class ChangeRunMariaDbIT extends JobsCommandContract {
     ChangeRunMariaDbIT() {
         super(TwinDatabases.ServerProduct.MARIADB);

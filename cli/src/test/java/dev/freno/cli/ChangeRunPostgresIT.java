@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class ChangeRunPostgresIT extends JobsCommandContract {
     ChangeRunPostgresIT() {
         super(TwinDatabases.ServerProduct.POSTGRESQL);
@@ -173,7 +174,6 @@ class ChangeRunPostgresIT extends JobsCommandContract {
     }
 
     /** Regression: the run printed "Finished":true and exited with 1, and the next run silently changed nothing. */
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "DELETE FROM all_events, nologin, true",
@@ -211,7 +211,6 @@ class ChangeRunPostgresIT extends JobsCommandContract {
     }
 
     /** Regression: the finished job kept the account's last connection, so that VACUUM failed. */
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"DELETE FROM all_events", "UPDATE all_events SET n = n + 1"})
     void lastVacuumGetsTheConnectionOfTheFinishedJob(String change, @TempDir Path directory) throws SQLException {
@@ -241,7 +240,6 @@ class ChangeRunPostgresIT extends JobsCommandContract {
         }
     }
 
-    @Tag("slow")
     @Test
     void quietPurgeOfATableWithAUuidKeySamplesPages(@TempDir Path directory) throws SQLException {
         execute("create table events (id uuid primary key, age int)");

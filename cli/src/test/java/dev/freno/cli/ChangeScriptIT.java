@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * statements.
  */
 @ExtendWith(LogsOnFailure.class)
+@Tag("slow")
 class ChangeScriptIT {
     private final MariaDbCluster lab = SharedTestCluster.reset();
     private final DatabaseServer server = lab.primary();

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the jobs of {@code docs/clients.md}, and checks that the clients report no needless errors or waits. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ClientMessagesIT {
     /** The clients refused {@code shop} for the only store, {@code postgresql/shop}, although the commands accept it. */
     @ParameterizedTest
@@ -40,7 +41,6 @@ class ClientMessagesIT {
     }
 
     /** Under {@code --ratio 0.5}, a job logged each of its short waits: about a hundred lines in five minutes. */
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"python", "ruby", "js", "go", "sh"})
     void throttleWithARatioIsReportedOnce(String language, @TempDir Path directory) throws IOException {

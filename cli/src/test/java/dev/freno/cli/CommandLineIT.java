@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests the exit codes of the {@code freno} command, and what it prints to standard output and standard error. */
 @ExtendWith(LogsOnFailure.class)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class CommandLineIT {
     private static final int MISUSED = 2;
 

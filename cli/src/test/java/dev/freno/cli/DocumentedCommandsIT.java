@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the commands of the README and the pages in {@code docs} against a running node. A block that is slow or needs
  * further setup is marked {@code sh by hand}, and is not run.
  */
+@Tag("slow")
 class DocumentedCommandsIT {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)( by hand)?$\\n(.*?)^ *```$");
     private static final Pattern TYPED = Pattern.compile("(?m)^\\$ (.*)$");

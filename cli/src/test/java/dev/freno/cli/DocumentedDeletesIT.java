@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the jobs of {@code docs/clients.md}, with the drivers that Debian has. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class DocumentedDeletesIT {
     private static final String DEBIAN_PYTHON = "PYTHONPATH=/usr/lib/python3/dist-packages";
     private static final int ROWS = 1500;

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the import recipes of {@code docs/tools.md}: loads a CSV file, dumps that table, and loads the dump. */
 @NeedsProgram(Program.PYTHON)
+@Tag("slow")
 class DocumentedImportsIT {
     private static final int ROWS = 1000;
 

@@ -11,6 +11,7 @@ import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code docs/clients.md}. Debian does not package these libraries, so stubs with the same methods stand in for them
  * and print their arguments. {@link QueueRecipesIT} runs the other recipes with the real frameworks.
  */
+@Tag("slow")
 class DocumentedQueuesIT {
     @TempDir
     private Path directory;

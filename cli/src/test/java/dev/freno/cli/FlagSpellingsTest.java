@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -99,6 +100,7 @@ class FlagSpellingsTest {
 
     /** Regression: one command had no {@code --help}, although its error message recommended that flag. */
     @Test
+    @Tag("slow")
     void everyCommandAcceptsTheHelpFlag() {
         Freno.commandLine().getSubcommands().forEach((name, command) -> {
             boolean isHere =

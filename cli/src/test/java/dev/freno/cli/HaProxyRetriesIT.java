@@ -20,6 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * without a response.
  */
 @NeedsProgram(Program.HAPROXY)
+@Tag("slow")
 final class HaProxyRetriesIT {
     private final int port = FreePorts.allocate();
     private final List<HttpServer> nodes = new ArrayList<>();

@@ -23,6 +23,9 @@ final class InstalledProgram {
     /** The system property in which the build passes the path of freno's jar. */
     private static final String JAR = "freno.jar";
 
+    /** Recording the archives costs more than it saves in the few processes that the quick tests start. */
+    private static final boolean SKIPS_ARCHIVES = Boolean.getBoolean("freno.skipArchives");
+
     private InstalledProgram() {}
 
     /** Returns the command line that starts freno in a separate JVM, without freno's arguments. */
@@ -51,8 +54,9 @@ final class InstalledProgram {
     /** Returns the installation directory. The first test process to call this installs freno; the others wait. */
     static synchronized Path installDirectory() {
         Path jar = Path.of(System.getProperty(JAR));
-        Path home = jar.resolveSibling("../../installed").normalize();
-        Path trained = home.resolve("lib/.trained");
+        Path home = jar.resolveSibling(SKIPS_ARCHIVES ? "../../installed-without-archives" : "../../installed")
+                .normalize();
+        Path complete = home.resolve("complete");
         try (FileChannel lock = openLock(home);
                 var _ = lock.lock()) {
             File[] jars = jar.resolveSibling("").toFile().listFiles();
@@ -60,8 +64,9 @@ final class InstalledProgram {
                     .mapToLong(File::lastModified)
                     .max()
                     .orElseThrow();
-            if (trained.toFile().lastModified() < newest) {
+            if (complete.toFile().lastModified() < newest) {
                 install(jar.resolveSibling(""), home);
+                Files.writeString(complete, "The installation is complete.\n");
             }
             return home;
         } catch (IOException e) {
@@ -75,15 +80,18 @@ final class InstalledProgram {
     }
 
     private static void install(Path jars, Path home) throws IOException {
-        copyDirectory(FrenoProcess.PROJECT.resolve("packaging/tree"), home);
+        copyFiles(FrenoProcess.PROJECT.resolve("packaging/tree"), "", home);
         Path lib = home.resolve("lib");
-        copyDirectory(jars, lib);
+        copyFiles(jars, ".jar", lib);
         try {
             Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
         } catch (FileAlreadyExistsException e) {
             // The previous build has already created the link.
         }
         CommandsJar.main(new String[] {lib.toString()});
+        if (SKIPS_ARCHIVES) {
+            return;
+        }
         Process training = new ProcessBuilder(lib.resolve("train").toString())
                 .redirectErrorStream(true)
                 .redirectOutput(home.resolve("train.log").toFile())
@@ -96,9 +104,11 @@ final class InstalledProgram {
         }
     }
 
-    private static void copyDirectory(Path from, Path to) throws IOException {
+    private static void copyFiles(Path from, String suffix, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+            for (Path file : files.filter(Files::isRegularFile)
+                    .filter(path -> path.toString().endsWith(suffix))
+                    .toList()) {
                 Path copy = to.resolve(from.relativize(file).toString());
                 Files.createDirectories(copy.resolveSibling(""));
                 Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);

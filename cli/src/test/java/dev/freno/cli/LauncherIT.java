@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the launcher script and its search for a JDK, without the environment variables of the machine. */
+@Tag("slow")
 class LauncherIT {
     /** A Java version that no machine has, so that the launcher can find only the fake JDKs of this test. */
     private static final String FUTURE = "99";

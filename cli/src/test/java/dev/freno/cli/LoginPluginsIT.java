@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Logins with MariaDB's plugins for PAM and ed25519. pam_wrapper gives the servers a PAM configuration of their own. */
 @NeedsProgram(Program.PAM_WRAPPER)
+@Tag("slow")
 class LoginPluginsIT {
     /** For PAM, the primary requests the client plugin {@code dialog}, and the replica {@code mysql_clear_password}. */
     private static MariaDbCluster cluster;

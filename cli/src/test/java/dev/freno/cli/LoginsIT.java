@@ -37,12 +37,14 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The logins of {@code psql} and {@code mariadb}, on servers that are set up as Debian does it, and offer TLS. */
+@Tag("slow")
 class LoginsIT {
     private static final String MARIADB_CIPHER =
             "SELECT variable_value FROM information_schema.session_status WHERE variable_name = 'SSL_CIPHER'";

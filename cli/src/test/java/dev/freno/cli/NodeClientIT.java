@@ -7,9 +7,11 @@ import dev.freno.lab.ProgramCondition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class NodeClientIT {
     private static final String JOB = """
             import dns from "node:dns";

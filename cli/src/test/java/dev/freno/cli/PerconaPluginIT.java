@@ -7,11 +7,13 @@ import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.Program;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the plugin for the Percona tools prints. {@code PtArchiverIT} tests the plugin inside of those tools. */
 @NeedsProgram(Program.PT_ARCHIVER)
+@Tag("slow")
 class PerconaPluginIT {
     /** Each request takes three seconds on the plugin's clock. The arguments are the reasons of the first answers. */
     private static final String JOB = """

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how signals affect {@code freno run}, {@code wait} and {@code watch}, and the child process of {@code run}. */
 @ExtendWith(LogsOnFailure.class)
+@Tag("slow")
 class RunCommandIT {
     /** A shell command whose child process appends to a file for as long as the child runs. */
     private static final String JOB = "sh -c 'while :; do echo >>ticks; sleep 0.02; done' & echo $! >pid; wait";

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** {@code freno serve --database} and {@code freno config init --database}, with real servers. */
 @ExtendWith(LogsOnFailure.class)
+@Tag("slow")
 class ServeDatabaseIT {
     private static final String PASSWORD = "secret";
 

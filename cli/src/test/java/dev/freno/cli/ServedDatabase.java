@@ -43,6 +43,10 @@ final class ServedDatabase implements AutoCloseable {
         return FrenoProcess.start(environment, home, arguments);
     }
 
+    String url() {
+        return "http://127.0.0.1:" + port;
+    }
+
     void stop() {
         node.terminate();
         node.awaitExit();
@@ -63,8 +67,8 @@ final class ServedDatabase implements AutoCloseable {
 
     JsonObject get(String target) {
         try {
-            HttpURLConnection request = (HttpURLConnection)
-                    URI.create("http://127.0.0.1:" + port + target).toURL().openConnection();
+            HttpURLConnection request =
+                    (HttpURLConnection) URI.create(url() + target).toURL().openConnection();
             try (InputStream body =
                     request.getResponseCode() == 200 ? request.getInputStream() : request.getErrorStream()) {
                 return new JsonObject(new String(body.readAllBytes(), StandardCharsets.UTF_8));
@@ -139,7 +143,7 @@ final class ServedDatabase implements AutoCloseable {
     }
 
     void runCommand(String name, String host) {
-        try (FrenoProcess operator = startFreno(home, name, host, "--server", "http://127.0.0.1:" + port)) {
+        try (FrenoProcess operator = startFreno(home, name, host, "--server", url())) {
             assertThat(operator.awaitExit()).as(operator.err()).isZero();
         }
     }

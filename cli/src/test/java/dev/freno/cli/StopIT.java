@@ -12,12 +12,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A clean shutdown has exit code 0, even while clients send requests. */
 @ExtendWith(LogsOnFailure.class)
+@Tag("slow")
 class StopIT {
     private static final int BUSY = 8;
     private static final int IDLE = 200;

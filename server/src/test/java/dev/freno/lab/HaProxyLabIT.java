@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.lab.HaProxyConfig.Server;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @NeedsProgram(Program.HAPROXY)
+@Tag("slow")
 class HaProxyLabIT {
     private static final Server ONE = new Server("127.0.0.2", "127.0.0.2:1", "");
     private static final Server TWO = new Server("127.0.0.3", "127.0.0.3:1", "");

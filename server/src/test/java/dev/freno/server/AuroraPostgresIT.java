@@ -7,12 +7,14 @@ import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * PostgreSQL servers that imitate the functions which Amazon Aurora PostgreSQL offers and rejects, according to its
  * documentation.
  */
+@Tag("slow")
 class AuroraPostgresIT {
     private static final String NOT_SUPPORTED = "create function aurora.%s() returns pg_lsn language plpgsql as"
             + " $$ begin raise feature_not_supported using message = 'currently not supported for Aurora'; end $$";

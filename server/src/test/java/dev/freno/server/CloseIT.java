@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.events.EventLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CloseIT {
     private static final String SLOW =
             "\"MetricQuery\": \"select sleep(0.3)\", \"ProbeIntervalMillis\": 1, " + LocalNode.LONG_TIMEOUT_KEYS;

@@ -8,9 +8,11 @@ import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode.JsonResponse;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the only remaining node of a group of three, with forced leadership. */
+@Tag("slow")
 class ForcedLeadershipWarningIT {
     private static final String STORE = "main";
     private static final int MANY = 100;

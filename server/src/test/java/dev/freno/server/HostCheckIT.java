@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests HTTP checks of hosts with a complete node. The only working database is a replica on 127.0.0.1. The other
  * addresses have no database, so the store refuses writes whenever one of them counts.
  */
+@Tag("slow")
 class HostCheckIT {
     private static final String OUT = "127.0.0.11";
     private static final int CHECKED = FreePorts.allocate();

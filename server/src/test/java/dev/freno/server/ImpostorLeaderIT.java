@@ -16,9 +16,11 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An attacker with write access to the MySQL backend registers a fake leader, which returns 200 for every check. */
+@Tag("slow")
 final class ImpostorLeaderIT {
     private static final String OK =
             "{\"StatusCode\":200,\"Value\":0,\"Threshold\":9,\"Message\":\"\",\"Reason\":\"OK\"}";

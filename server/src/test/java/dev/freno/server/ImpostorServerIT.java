@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests a node whose MySQL servers are all impostors: the store's host, the ProxySQL for host discovery, and the
  * group's backend.
  */
+@Tag("slow")
 class ImpostorServerIT {
     private static final String VERSION = "8.0.40";
 

@@ -10,9 +10,11 @@ import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TrueLagMonitor;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests replicas that replicate from a service address, which leads to another server after a switchover. */
+@Tag("slow")
 class MovedAddressIT {
     private static final int MANY = 100;
     private static final Duration FAR_BEHIND = Duration.ofSeconds(2);

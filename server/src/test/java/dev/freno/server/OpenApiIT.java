@@ -8,10 +8,12 @@ import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode.JsonResponse;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Validates the response of every reporting route of a running node against the OpenAPI document. */
+@Tag("slow")
 class OpenApiIT {
     private static final Map<String, String> EXAMPLES = Map.of(
             "app", "archiver", "storeType", "mysql", "storeName", "behind", "threshold", "1", "lastMinutes", "5");

@@ -7,9 +7,11 @@ import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
 import dev.freno.lab.TestClusterConfig;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Regression: jobs waited for half a minute, because a slot retained WAL that its consumer had already read. */
+@Tag("slow")
 class RestartPointsIT {
     private static final int VERSION = 18;
 

@@ -10,9 +10,11 @@ import dev.freno.server.LocalNode.JsonResponse;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rules take effect on a whole node. */
+@Tag("slow")
 class RulesIT {
     private static LocalNode node;
 

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests metrics from outside the database. A real Prometheus scrapes a page, which freno also reads as JSON. */
 @NeedsProgram(Program.PROMETHEUS)
+@Tag("slow")
 class SignalsIT {
     @TempDir
     private static Path directory;

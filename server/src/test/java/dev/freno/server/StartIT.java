@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -23,6 +24,7 @@ import tools.jackson.databind.JsonNode;
  * Tests a node during startup, with healthy hosts, hosts that refuse connections and hosts that hang. Clients send
  * checks even before the node listens.
  */
+@Tag("slow")
 class StartIT {
     private static final String CACHED = "\"MetricQuery\": \"select 0.25\", \"CacheMillis\": 60000";
 

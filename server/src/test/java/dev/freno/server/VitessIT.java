@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a complete node that discovers real replicas through vtctld. */
+@Tag("slow")
 class VitessIT {
     /** Slightly longer than the interval of host discovery, which is about ten seconds. */
     private static final Duration ASKED_AGAIN = Duration.ofSeconds(12);

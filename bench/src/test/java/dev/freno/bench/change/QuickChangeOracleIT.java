@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A few jobs of each kind of {@code freno bench change-oracle}. A failure names its kind and seed, which that command
  * repeats with {@code --kind NAME --jobs 1 --seed N}.
  */
+@Tag("slow")
 class QuickChangeOracleIT {
     private static final int JOBS_PER_KIND = 8;
 
@@ -30,7 +31,6 @@ class QuickChangeOracleIT {
     /** Regression: a run that was killed during its last statements changed every row again when it was repeated. */
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
-    @Tag("slow")
     void runThatIsKilledInAnyPhaseChangesEachRowOnce(DatabaseProduct product) throws SQLException {
         try (BulkJobFuzzer oracle = new BulkJobFuzzer(product, Path.of("/"), _ -> {})) {
             int phases = KilledRunCase.Phase.values().length;
@@ -42,7 +42,6 @@ class QuickChangeOracleIT {
 
     /** With this seed, an update from a key list meets an open transaction that has inserted a child row. */
     @Test
-    @Tag("slow")
     void updateOnPostgresDoesNotWaitForTheInsertOfAChildRow() throws SQLException {
         try (BulkJobFuzzer oracle = new BulkJobFuzzer(DatabaseProduct.POSTGRESQL, Path.of("/"), _ -> {})) {
             JobTally tally = oracle.runGeneratedJobs(TestJobKind.OPEN_TRANSACTION, LongStream.of(142));

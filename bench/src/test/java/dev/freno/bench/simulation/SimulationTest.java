@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SimulationTest {
     /**
      * The number of simulated histories, which does not depend on the machine's speed. {@code freno bench simulate}
@@ -28,7 +29,6 @@ class SimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void randomServerFailuresCauseNoWrongCheckResult() throws InterruptedException {
         try (Simulation simulation = new Simulation(0)) {
             assertNoWrongAnswer(simulation.run(HISTORIES, NO_LIMIT));

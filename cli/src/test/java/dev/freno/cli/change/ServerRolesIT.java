@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The servers and sessions of a job on MariaDB. */
+@Tag("slow")
 class ServerRolesIT {
     /** Timing options with a statement timeout of one second, and a lock timeout of half a second. */
     static final ChangeSettings.TimingOptions PACE =
@@ -252,7 +253,6 @@ class ServerRolesIT {
 
     /** Regression: the job printed "No replicas" on a Galera cluster. */
     @Test
-    @Tag("slow")
     @NeedsProgram(Program.GALERA)
     void jobOnAGaleraNodeReliesOnFlowControl() throws IOException, SQLException {
         try (GaleraCluster galera = GaleraCluster.start();

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code freno config check --connect}, which finds a wrong password before jobs have to wait because of it. */
+@Tag("slow")
 class DatabaseConnectionCheckIT {
     private static String store(MariaDbCluster lab, String name, String password, String host) {
         return """
@@ -69,7 +70,6 @@ class DatabaseConnectionCheckIT {
 
     /** Regression: the check said that both servers answer, although a node refuses all writes to such a store. */
     @Test
-    @Tag("slow")
     void metricOfAnUnknownPrimaryIsAnError() throws InterruptedException {
         try (MariaDbCluster other =
                 MariaDbCluster.start(TestClusterConfig.ofReplicas(0).withSetting("server-id", "9"))) {
@@ -99,7 +99,6 @@ class DatabaseConnectionCheckIT {
     }
 
     @Test
-    @Tag("slow")
     void failedLoginIsNotBlamedOnAnUnknownPrimary() throws InterruptedException {
         MariaDbCluster lab = SharedTestCluster.reset();
         String stores = """

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ThrottlerTest {
@@ -84,6 +85,7 @@ class ThrottlerTest {
     }
 
     @Test
+    @Tag("slow")
     void throttlerPollsWithBackoffIfTheServerHasNoLongPolling() throws InterruptedException {
         try (FakeFreno old = FakeFreno.withoutLongPolling().respondWith(FakeFreno.BEHIND)) {
             Throttler waiting = Freno.at(old.address()).withTimeout(PATIENT).throttler("archiver", "mysql/main1");
@@ -121,11 +123,13 @@ class ThrottlerTest {
     }
 
     @Test
+    @Tag("slow")
     void concurrentThreadsShareFewRequests() {
         assertManyThreadsAskLessThan(10);
     }
 
     @Test
+    @Tag("slow")
     void concurrentThreadsShareFewRequestsNearTheThreshold() {
         server.respondWith(NEAR);
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RulesPropertyTest {
@@ -87,6 +88,7 @@ class RulesPropertyTest {
     }
 
     @Test
+    @Tag("slow")
     void replayingTheWholeLogEqualsSnapshotPlusRemainingLog() {
         RandomizedCheck.runWithSeeds(2_000, random -> {
             List<RuleCommand> log = anyLog(random);
@@ -104,6 +106,7 @@ class RulesPropertyTest {
 
     /** From the time of the drop onwards, lookups give the same results, also after a further command. */
     @Test
+    @Tag("slow")
     void droppingExpiredRulesChangesNoLookup() {
         RandomizedCheck.runWithSeeds(2_000, random -> {
             List<RuleCommand> log = anyLog(random);

@@ -2,8 +2,10 @@ package dev.freno.server.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CredentialsTest {
     /** A bcrypt hash from the examples of Prometheus, created with {@code htpasswd -B}. */
     private static final String OF_PROMETHEUS = "$2y$12$1DpfPeqF9HzHJt.EWswy1exHluGfbhnn3yXhR7Xes6m3WJqFg0Wby";

@@ -189,6 +189,7 @@ class ConfigKeysTest {
      * one.
      */
     @Test
+    @Tag("slow")
     void documentedKeysAreExactlyTheAcceptedKeys() throws IOException {
         Set<String> names = keys().stream().map(Placed::path).collect(Collectors.toCollection(TreeSet::new));
         names.addAll(List.of(CLUSTER, CLUSTER + ".Metrics.m"));

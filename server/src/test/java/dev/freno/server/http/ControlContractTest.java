@@ -153,6 +153,7 @@ class ControlContractTest {
 
     /** Regression: one client reached the rule limit within seconds, after which no job could be throttled. */
     @Test
+    @Tag("slow")
     void clientThatAddsTooManyRulesIsRateLimited() throws Exception {
         node.group.setRules(throttles(990, 1.0)); // the rate limit applies from 1,000 rules on
         try (RawHttpClient client = new RawHttpClient(node.port)) {
@@ -178,6 +179,7 @@ class ControlContractTest {
      * clients.
      */
     @Test
+    @Tag("slow")
     void clientPosingAsANodeGetsNoHigherRuleRateLimit() throws Exception {
         try (TestNode proving = TestNode.withSecrets(GroupSecret.random());
                 RawHttpClient client = new RawHttpClient(proving.port)) {

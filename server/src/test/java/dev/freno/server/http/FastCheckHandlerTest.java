@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -260,6 +261,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
+    @Tag("slow")
     void fastPathMatchesTheRegularHandlerForRequestsSplitAtAnyByte() throws Exception {
         String text = requestText("HEAD", "/check/app/mysql/ok")
                 + requestText("GET", "/check/app/mysql/two")
@@ -272,6 +274,7 @@ class FastCheckHandlerTest {
     }
 
     @Test
+    @Tag("slow")
     void fastPathMatchesTheRegularHandlerForRandomRequestSequences() throws Exception {
         Random random = new Random(SEED);
         for (int round = 0; round < ROUNDS; round++) {

@@ -281,6 +281,7 @@ class ForwardingTest {
     }
 
     @Test
+    @Tag("slow")
     void manyForwardedRequestsShareFewConnections() throws Exception {
         try (RawHttpClient client = new RawHttpClient(follower.port)) {
             for (int i = 0; i < 3000; i++) {

@@ -21,11 +21,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code packaging/haproxy.cfg} in front of nodes that restrict anonymous access. */
 @NeedsProgram(Program.HAPROXY)
+@Tag("slow")
 class LoadBalancerIT {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
     private static final String CHECK = "/check/app/mysql/ok";

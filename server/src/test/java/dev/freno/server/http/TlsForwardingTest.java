@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -110,6 +111,7 @@ class TlsForwardingTest {
     }
 
     @Test
+    @Tag("slow")
     void leaderWithAnotherCertificateNeedsATrustedCaAndAMatchingName() throws Exception {
         assertForwardedStatus(NO_LEADER, web(ours), HOST, web(others));
 

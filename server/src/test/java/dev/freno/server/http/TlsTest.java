@@ -28,6 +28,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -163,6 +164,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void renewedCertificateIsServedToNewClientsWhileOpenConnectionsContinue() throws Exception {
         try (TestNode node = start(HttpServerTls.ClientAuthMode.NO_CERTIFICATE);
                 CapturedLog log = new CapturedLog(ServerTls.class);

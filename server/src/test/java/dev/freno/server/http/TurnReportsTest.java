@@ -82,6 +82,7 @@ class TurnReportsTest {
 
     @Tag("all-features")
     @Test
+    @Tag("slow")
     void listsOfAppsAreLimitedAndExplainBeginsWithTheAppInQuestion() throws IOException {
         StoreWithTurns store = new StoreWithTurns(node);
         store.useUpTurns();

@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HttpFetcherTest {
@@ -235,6 +236,7 @@ class HttpFetcherTest {
     }
 
     @Test
+    @Tag("slow")
     void manyHugeResponsesUseBoundedMemoryAndLaterRequestsSucceed() throws Exception {
         Buffer chunk = Buffer.buffer(new byte[5 << 20]);
         int port = serve("127.0.0.1", request -> {

@@ -31,11 +31,13 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hosts from a real HAProxy. */
 @NeedsProgram(Program.HAPROXY)
+@Tag("slow")
 class HaProxySourceIT {
     private static final String POOL = "main";
     private static final DatabaseAccount ACCOUNT = new DatabaseAccount("stats", "pa55-of-haproxy");

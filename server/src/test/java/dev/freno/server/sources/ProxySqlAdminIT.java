@@ -20,11 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the statements that freno sends to ProxySQL's admin interface, which only imitates a MySQL server. */
+@Tag("slow")
 class ProxySqlAdminIT {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final List<String> COLUMNS = List.of("hostgroup", "srv_host", "srv_port", "status");

@@ -21,11 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests ProxySQL discovery over the real protocol, with a MariaDB server that imitates ProxySQL's table of servers. */
+@Tag("slow")
 class ProxySqlDiscoveryIT extends HostDiscoverySourceContract {
     private static final int HOSTGROUP = 7;
     private static final Duration LONG = Duration.ofSeconds(60);

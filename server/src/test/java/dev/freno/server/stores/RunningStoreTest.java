@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the behaviour of a running store over time, with a simulated clock. */
@@ -292,6 +293,7 @@ class RunningStoreTest {
      * to wait for a recovery period.
      */
     @Test
+    @Tag("slow")
     void rareProbesOnAFollowerOrDormantStoreStartNoRecoveryPeriod() {
         setup.lag = ServerSettings.LagMethod.BY_POSITION;
         setup.recovery = new StoreSpec.RecoveryPeriod(0.2, Duration.ofMinutes(1).toNanos());

@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.DoubleSummaryStatistics;
 import java.util.function.DoubleUnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the controller in simulated time. The seeds are fixed, so each run gives the same figures. */
+@Tag("slow")
 class SpeedControllerTest {
     private static final Duration CHUNK = Duration.ofMillis(50);
     private static final int MINUTE = 60;

@@ -204,6 +204,7 @@ class AlertContractTest {
     @EnumSource(
             value = HttpVersion.class,
             names = {"HTTP_1_1", "HTTP_2"})
+    @Tag("slow")
     void unfinishedLargeUploadsAreLimitedAndDoNotBlockSmallAlerts(HttpVersion version) throws Exception {
         HttpClient client = node.vertx.createHttpClient(
                 new HttpClientOptions().setProtocolVersion(version).setHttp2ClearTextUpgrade(false),

@@ -8,10 +8,12 @@ import dev.freno.server.LocalNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the Prometheus alert rules in {@code packaging} with promtool. */
+@Tag("slow")
 class AlertRulesIT {
     @Test
     @NeedsProgram(Program.PROMTOOL)

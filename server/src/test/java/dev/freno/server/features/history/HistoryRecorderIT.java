@@ -8,10 +8,12 @@ import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.InProcessRaftGroup;
 import dev.freno.server.LocalNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Tests history and what-if queries against a raft group of real nodes. */
+@Tag("slow")
 class HistoryRecorderIT {
     private static final String STORE = "/history/stores/mysql/behind?from=-5m";
 

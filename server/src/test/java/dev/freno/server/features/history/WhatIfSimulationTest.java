@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ class WhatIfSimulationTest {
      * history must reproduce what the first node recorded.
      */
     @Test
+    @Tag("slow")
     void simulatedThresholdMatchesWhatANodeWithThatThresholdRecorded() {
         // Of six seeds that were tried, these two detected every bug that was deliberately put into the simulation and
         // that any of the six detected.

@@ -25,9 +25,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a node imports a replica that only another member knows. No database server is running. */
+@Tag("slow")
 class KnownServersFeatureTest {
     private static final Duration LONGER_THAN_IMPORT_PERIOD = Duration.ofMinutes(3);
 

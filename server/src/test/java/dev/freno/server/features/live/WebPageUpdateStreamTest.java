@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
@@ -292,6 +293,7 @@ class WebPageUpdateStreamTest {
 
     /** Each update contains hundreds of kilobytes of rules, and the client reads nothing for a while. */
     @Test
+    @Tag("slow")
     void streamSkipsOutdatedUpdatesForASlowReader() throws Exception {
         for (int i = 0; i < 1_000; i++) {
             throttle("app-" + i, "x".repeat(RuleOrigin.MAX_REASON));

@@ -11,10 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests on a real memcached that the entries of a node that has died expire. */
 @NeedsProgram(Program.MEMCACHED)
+@Tag("slow")
 class AbandonedEntriesIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String KEY = "freno/mysql/s";

@@ -24,10 +24,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests connections to a real memcached, and to servers that are not memcached. */
 @NeedsProgram(Program.MEMCACHED)
+@Tag("slow")
 class MemcacheSocketIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String KEY = "freno/mysql/s";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * read the entries with an ordinary client.
  */
 @NeedsProgram(Program.MEMCACHED)
+@Tag("slow")
 class MemcachedIT {
     private static final int SERVERS = 4;
     private static final String STEADY = storeOn(0);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the series that {@code /metrics} exports for stores, hosts and rules. */
@@ -131,6 +132,7 @@ class ScrapedStoresTest {
     }
 
     @Test
+    @Tag("slow")
     void rulesBeyondTheLimitAreCountedButNotExportedIndividually() throws IOException {
         for (int i = 0; i <= MAX_RULES; i++) {
             node.get("/throttle-app/app" + i);

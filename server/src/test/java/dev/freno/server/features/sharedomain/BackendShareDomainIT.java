@@ -12,10 +12,12 @@ import dev.freno.server.LocalNode;
 import dev.freno.server.group.mysql.BackendSchema;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Two real nodes, each the leader of its own domain, discover each other through a MySQL backend. */
+@Tag("slow")
 final class BackendShareDomainIT {
     private final MariaDbCluster lab = SharedTestCluster.reset();
     private final MariaDbTestServer backend = lab.primary();

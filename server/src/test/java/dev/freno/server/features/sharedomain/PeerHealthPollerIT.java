@@ -23,9 +23,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests polling over HTTP against fake peers, most of which misbehave. */
+@Tag("slow")
 class PeerHealthPollerIT {
     private static final StoreKey MAIN = new StoreKey("mysql", "main");
     private static final StoreKey OTHER = new StoreKey("mysql", "other");

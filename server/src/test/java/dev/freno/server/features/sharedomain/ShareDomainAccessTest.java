@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,7 @@ class ShareDomainAccessTest {
 
     /** Domains enable TLS one after another, each with its own certificate authority. */
     @Test
+    @Tag("slow")
     void peerWithTlsCanBePolledByANodeWithoutTls(@TempDir Path directory) {
         LabCertificates files = LabCertificates.create(directory);
         HttpServerTls tls = new HttpServerTls(

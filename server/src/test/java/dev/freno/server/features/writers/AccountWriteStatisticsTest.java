@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AccountWriteStatisticsTest {
@@ -225,6 +226,7 @@ class AccountWriteStatisticsTest {
      * configured as not needing to.
      */
     @Test
+    @Tag("slow")
     void hundredRandomWorkloadsWithoutAnUnthrottledWriterReportNoAccount() {
         for (int seed = 1; seed <= 100; seed++) {
             RandomGenerator random = new java.util.SplittableRandom(seed);

@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a node whose responses from the MySQL backend are lost, or whose name is also used by another process. */
+@Tag("slow")
 final class BackendLostResponsesIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String NAME = "127.0.0.1:1";

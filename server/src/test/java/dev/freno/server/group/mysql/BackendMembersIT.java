@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the member list of nodes that share a MySQL backend. */
+@Tag("slow")
 final class BackendMembersIT {
     private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
 

@@ -29,9 +29,11 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests storing rules in the tables of a MySQL backend. */
+@Tag("slow")
 final class BackendRulesIT {
     private final MovableMoments moments = new MovableMoments();
     private final long begunMillis = moments.now().epochMillis() / 1000 * 1000;

@@ -5,8 +5,10 @@ import dev.freno.server.group.GroupContract;
 import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupStartException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the tests of {@link GroupContract} against the MySQL backend. */
+@Tag("slow")
 final class MySqlGroupContractIT extends GroupContract {
     private final MySqlBackendFixture fixture = MySqlBackendFixture.withDefaultSchema();
 

@@ -10,10 +10,12 @@ import dev.freno.server.group.GroupStartException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tests of {@link GroupContract} against a single-node raft group. */
+@Tag("slow")
 final class RaftGroupContractIT extends GroupContract {
     @TempDir
     private Path directory;

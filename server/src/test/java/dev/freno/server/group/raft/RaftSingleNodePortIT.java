@@ -15,10 +15,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Regression: the raft port of a single node without a secret or TLS was reachable from other machines. */
+@Tag("slow")
 final class RaftSingleNodePortIT {
     private static final GroupSecret SECRET = GroupSecret.random();
 

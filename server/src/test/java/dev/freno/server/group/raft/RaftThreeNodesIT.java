@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
+    @Tag("slow")
     void expiredRulesAreRemovedOnAllNodes() throws Exception {
         Expiry soon = Expiry.afterMinutes(moments.now().epochMillis(), 60);
         nodes.commitThrottles("never", 1);
@@ -87,6 +89,7 @@ final class RaftThreeNodesIT {
      * lease.
      */
     @Test
+    @Tag("slow")
     void listenerIsNotifiedOfALeaseGainedBetweenTwoPeriodicSteps() throws Exception {
         RaftTuning slow = new RaftTuning(
                 Duration.ofMillis(500),
@@ -148,6 +151,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
+    @Tag("slow")
     void handoverElectsAnotherLeaderAndLosesNoRule() throws Exception {
         nodes.commitThrottles("a", 1);
         int first = nodes.awaitLeader();
@@ -165,6 +169,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
+    @Tag("slow")
     void handoverReturnsEvenWithoutASuccessor() throws Exception {
         int leader = nodes.awaitLeader();
         nodes.open().stream().filter(node -> node != leader).forEach(nodes::close);
@@ -175,6 +180,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
+    @Tag("slow")
     void transferRequestMakesTheNamedNodeLeader() throws Exception {
         int first = nodes.awaitLeader();
         int target = nodes.findFollower();
@@ -194,6 +200,7 @@ final class RaftThreeNodesIT {
     }
 
     @Test
+    @Tag("slow")
     void groupKeepsWorkingAfterATransferToAnUnreachableNode() throws Exception {
         int first = nodes.awaitLeader();
         int target = nodes.findFollower();

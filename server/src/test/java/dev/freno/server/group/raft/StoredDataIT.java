@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * followed by further log entries. {@code -Dgolden.write=true} creates the directory of 1.0 if it is missing. {@code
  * data-v1} was written by commit 3c47d3f, with commands of format version 1 and snapshots of version 2.
  */
+@Tag("slow")
 final class StoredDataIT {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/raft/data-1.0");
 

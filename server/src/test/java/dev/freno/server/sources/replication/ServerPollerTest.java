@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ServerPollerTest {
@@ -74,6 +75,7 @@ class ServerPollerTest {
 
     /** freno stayed with the former cluster after a Service had moved, because its connection stayed open. */
     @Test
+    @Tag("slow")
     void onlyTheConnectionToASeedIsRenewed() {
         ScriptedMySqlServer.Answer oneRow =
                 new ScriptedMySqlServer.Answer.Rows(List.of("id", "value"), List.of(List.of("1", "")));

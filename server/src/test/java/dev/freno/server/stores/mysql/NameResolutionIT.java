@@ -6,9 +6,11 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.DatabaseAccount;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hosts given by name. */
+@Tag("slow")
 class NameResolutionIT {
     private static final DatabaseAccount ANYBODY = new DatabaseAccount("freno", "secret");
 

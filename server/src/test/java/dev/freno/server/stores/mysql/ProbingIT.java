@@ -14,9 +14,11 @@ import dev.freno.lab.SharedTestCluster;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Probes against real replication. */
+@Tag("slow")
 class ProbingIT {
     private MariaDbCluster lab;
     private InstanceKey replica;

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests server types and versions that the lab lacks, imitated by a scripted server that speaks the MySQL protocol. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ServerKindsIT {
     private static final DatabaseAccount ANYBODY = new DatabaseAccount("freno", "secret");
     private static final String NEW = "SHOW REPLICA STATUS";

@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the path from probes of real replicas to the aggregate that checks use. */
+@Tag("slow")
 class StoreStateIT {
     private static final HostIgnoreRules ONE = new HostIgnoreRules(1, 0, false);
 

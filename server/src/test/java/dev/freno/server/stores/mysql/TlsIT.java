@@ -22,10 +22,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS modes against a server that offers TLS and one that does not. */
+@Tag("slow")
 class TlsIT {
     private static final String OTHER_NAME = "127.0.1.7";
     private static final String CIPHER =

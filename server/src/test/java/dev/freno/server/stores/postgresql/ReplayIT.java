@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
 /** Tests the notes that explain why a real standby is lagging. */
+@Tag("slow")
 class ReplayIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

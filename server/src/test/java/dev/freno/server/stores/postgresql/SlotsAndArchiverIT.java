@@ -25,12 +25,14 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests what a real primary reports about its slots, archiver and sessions, also to an account without {@code
  * pg_monitor}. {@code PostgresIT} tests the effect on checks.
  */
+@Tag("slow")
 class SlotsAndArchiverIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final double SEGMENT = 16 << 20;

@@ -20,6 +20,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Tests whether a real primary is detected as read-only for jobs, and which of its commits standbys can have received.
  */
+@Tag("slow")
 class WalStatusReaderIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SETTING = "default_transaction_read_only";

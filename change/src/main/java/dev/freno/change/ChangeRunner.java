@@ -25,7 +25,8 @@ public final class ChangeRunner implements AutoCloseable {
         boolean hasNext();
 
         /** Prepares the next job, or returns null if the next statement is no job and has been executed. */
-        @Nullable ChangeJob startNext() throws SQLException, InterruptedException;
+        @Nullable
+        ChangeJob startNext() throws SQLException, InterruptedException;
 
         /** Removes what only a resumed run would need, on a connection in auto-commit mode. */
         default void finish(Connection connection) throws SQLException {}
@@ -179,12 +180,12 @@ public final class ChangeRunner implements AutoCloseable {
 
     /**
      * Returns whether the finished command may run again without the user's intent. A delete of the oldest 1,000 rows may not.
-     * Nor may a script with an update: {@code SET b = a} and {@code SET a = NULL} are each idempotent, but not together.
+     * Nor may any update: even {@code SET credits = 100} would overwrite what the application has written since.
      */
     public boolean isSafeToRepeat() {
         return finishedJobs.stream()
                 .allMatch(finished ->
-                        finished.repeatSafety().givesSameResult() && (finished.isDelete() || finishedJobs.size() == 1));
+                        finished.isDelete() && finished.repeatSafety().givesSameResult());
     }
 
     /**

@@ -147,14 +147,14 @@ interface ChangeRunnerContract {
     }
 
     @Test
-    default void onlyPlainDeletesAndASingleIdempotentUpdateAreSafeToRepeat() throws Exception {
+    default void onlyPlainDeletesAreSafeToRepeat() throws Exception {
         createCounters();
         ChangeTask purge = new ChangeTask.Delete("counters", "id > 50", null);
         ChangeTask reset = new ChangeTask.Update("counters", "n = 1", "n = 0");
 
         assertThat(isSafeToRepeat(purge, new ChangeTask.Delete("counters", "id < 5", null)))
                 .isTrue();
-        assertThat(isSafeToRepeat(reset)).isTrue();
+        assertThat(isSafeToRepeat(reset)).isFalse();
         assertThat(isSafeToRepeat(purge, reset)).isFalse();
         assertThat(isSafeToRepeat(FIRST)).isFalse();
         assertThat(isSafeToRepeat(new ChangeTask.Delete("counters", "id < (SELECT AVG(id) FROM counters)", null)))

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 
 /**
  * A script that the real command runs until it is killed in one of its phases. Like a supervisor, the case repeats the command
- * unless the result was printed before the kill. Each statement must then have taken effect exactly once.
+ * unless the result was printed before the kill. Each statement must then have taken effect exactly once, also on
+ * the rows that an application has overwritten between the two runs.
  */
 final class KilledRunCase implements TestCaseRun {
     /** The phases of a run, each with a pattern for a message that the command sends at its start. */
@@ -35,18 +36,28 @@ final class KilledRunCase implements TestCaseRun {
     }
 
     private static final List<String> SCHEMA =
-            List.of("create table accounts (id int primary key, fees int, points int)");
+            List.of("create table accounts (id int primary key, fees int, points int, refunds int)");
     private static final String FIRST_JOB = "update accounts set fees = fees + 1 where true";
 
     /** This job needs a key list. */
     private static final String SECOND_JOB = "update accounts set points = points + 1"
             + " where points <= (select mean from (select avg(points) as mean from accounts) usual)";
 
+    /** A second run of this job does harm only to the rows that the application has changed since the first. */
+    private static final String IDEMPOTENT_JOB = "update accounts set fees = 1 where true";
+
+    private static final String REFUND_FEES = "update accounts set fees = 0, refunds = 1 where fees = 1 and id % 5 = 0";
+    private static final String UNDO_REFUNDS = "update accounts set fees = fees + 1, refunds = 0 where refunds = 1";
+
+    /** Of this many consecutive seeds, one kills in each phase of two jobs, and one in the maintenance after a single job. */
+    static final int VARIANTS = Phase.values().length + 1;
+
     private static final int ROWS = 300;
 
     private final ScenarioDatabase database;
     private final Scenario scenario;
     private final String script;
+    private final List<Phase> phases;
     private final Phase phaseOfKill;
     private final List<String> eventLog = new ArrayList<>();
     private int begunPhases;
@@ -54,18 +65,19 @@ final class KilledRunCase implements TestCaseRun {
     private volatile boolean isKilled;
     private volatile boolean wasResultPrinted;
 
-    /** Consecutive seeds kill in consecutive phases. */
     KilledRunCase(ScenarioDatabase database, long seed, SeededRandom dice) throws SQLException {
         this.database = database;
-        this.phaseOfKill = Phase.values()[Math.floorMod(seed, Phase.values().length)];
-        this.messagesUntilKill = dice.nextIntBetween(0, phaseOfKill == Phase.SECOND_JOB ? 100 : 8);
-        String rows = Scenario.insertRows("accounts", ROWS, id -> id + ", 0, " + dice.nextIntBetween(1, 9));
-        this.scenario = Scenario.ofSql(SCHEMA, List.of(rows), FIRST_JOB + "; " + SECOND_JOB, 0);
+        int variant = Math.floorMod(seed, VARIANTS);
+        boolean hasSingleJob = variant == VARIANTS - 1;
+        this.phaseOfKill = hasSingleJob ? Phase.MAINTENANCE : Phase.values()[variant];
+        this.phases = hasSingleJob ? List.of(Phase.END_OF_JOBS, Phase.MAINTENANCE) : List.of(Phase.values());
+        this.messagesUntilKill = hasSingleJob ? 0 : dice.nextIntBetween(0, phaseOfKill == Phase.SECOND_JOB ? 100 : 8);
+        String rows = Scenario.insertRows("accounts", ROWS, id -> id + ", 0, " + dice.nextIntBetween(1, 9) + ", 0");
+        String jobs = hasSingleJob ? IDEMPOTENT_JOB : FIRST_JOB + "; select 1 as between_jobs; " + SECOND_JOB;
+        this.scenario = Scenario.ofSql(SCHEMA, List.of(rows), jobs, 0);
         this.script = String.join(
                 "; ",
-                FIRST_JOB,
-                "select 1 as between_jobs",
-                SECOND_JOB,
+                jobs,
                 database.isPostgres() ? "vacuum (analyze) accounts" : "analyze table accounts",
                 "select 1 as after_jobs");
         database.prepare(scenario);
@@ -79,12 +91,14 @@ final class KilledRunCase implements TestCaseRun {
         }
         runUntilKilled();
         if (isKilled && !wasResultPrinted) {
+            database.execute(List.of(REFUND_FEES));
             try (BackgroundChangeRun retry = startRun(database.server().address())) {
                 if (!retry.awaitStopCause().isEmpty()) {
                     throw BulkJobGuarantee.TRUE_REPORT.newViolation("does not resume", retry.awaitResult());
                 }
                 retry.output().lines().forEach(eventLog::add);
             }
+            database.execute(List.of(UNDO_REFUNDS));
         }
         TableContents found = database.readTables();
         if (!found.hasSameRowsAs(expected)) {
@@ -115,13 +129,13 @@ final class KilledRunCase implements TestCaseRun {
     }
 
     private synchronized boolean hasPhaseOfKillBegun() {
-        return List.of(Phase.values()).subList(0, begunPhases).contains(phaseOfKill);
+        return phases.subList(0, begunPhases).contains(phaseOfKill);
     }
 
     /** Returns whether the run is killed. Its threads are then only stopped, but none of them reaches the server again. */
     private synchronized boolean killIfDue(BackgroundChangeRun run, String message) {
         if (!hasPhaseOfKillBegun()
-                && Phase.values()[begunPhases].start.matcher(message).find()) {
+                && phases.get(begunPhases).start.matcher(message).find()) {
             begunPhases++;
         }
         if (hasPhaseOfKillBegun() && messagesUntilKill-- == 0) {

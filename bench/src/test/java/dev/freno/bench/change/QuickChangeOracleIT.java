@@ -33,10 +33,10 @@ class QuickChangeOracleIT {
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
     void runThatIsKilledInAnyPhaseChangesEachRowOnce(DatabaseProduct product) throws SQLException {
         try (BulkJobFuzzer oracle = new BulkJobFuzzer(product, Path.of("/"), _ -> {})) {
-            int phases = KilledRunCase.Phase.values().length;
-            JobTally tally = oracle.runGeneratedJobs(TestJobKind.KILLED_RUN, LongStream.range(0, phases));
+            JobTally tally =
+                    oracle.runGeneratedJobs(TestJobKind.KILLED_RUN, LongStream.range(0, KilledRunCase.VARIANTS));
             assertThat(tally.violationLogs()).isEmpty();
-            assertThat(tally.finishedJobCount()).isEqualTo(phases);
+            assertThat(tally.finishedJobCount()).isEqualTo(KilledRunCase.VARIANTS);
         }
     }
 

@@ -10,7 +10,7 @@ import java.sql.SQLException;
  * checkpoints as reported, so that the same command starts new jobs.
  *
  * <p>The order matters, because the process can be killed during a long {@code VACUUM}. A purge is marked first, or the next
- * night's run would delete nothing. {@code SET n = n + 1} is marked last, or a supervisor's retry would add 1 again. For the
+ * night's run would delete nothing. An update is marked last, or a supervisor's retry would change its rows again. For the
  * same reason, a failure to mark is only a warning. Not thread-safe.
  */
 final class RunEnding {

@@ -292,6 +292,14 @@ public final class ChangeJob implements AutoCloseable {
         return started != null && started.omitsNewMatches();
     }
 
+    /** Returns whether the job's own changes can make further rows match, which the job leaves as the plain statement does. */
+    public boolean mayCauseNewMatches() {
+        ChangePlan.ChangeWithWhereClause matching = plan().matching();
+        return matching != null
+                && matching.analysis().readsOtherRows()
+                && !matching.analysis().keyListReason().isEmpty();
+    }
+
     /** Returns the keys among which this run has changed rows, such as "id up to 1127"; empty if they form no range. */
     public String describeTouchedKeys() {
         return context.touchedKeys().describe();

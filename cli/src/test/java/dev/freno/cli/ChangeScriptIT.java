@@ -108,7 +108,9 @@ class ChangeScriptIT {
                 "400",
                 "-- a loop\nDELETE FROM `t` WHERE id > 100 AND note <> '$x' LIMIT 10;")) {
             assertThat(job.awaitExit()).as(job.err()).isOne();
-            assertThat(job.err()).contains("body of a loop", "Nothing was changed");
+            assertThat(job.err())
+                    .contains("body of a loop", "Nothing was changed")
+                    .doesNotContain("repeat");
             command = job.err().strip().lines().toList().getLast();
         }
         assertThat(command).contains(" change --database ", "--at-most 400");
@@ -171,5 +173,19 @@ class ChangeScriptIT {
             assertThat(job.err()).containsOnlyOnce("the other servers would get neither");
         }
         assertThat(server.queryLong("select count(*) from script_it.t")).isEqualTo(500);
+    }
+
+    /** Regression: the suggested command left the rows that its own deletes had orphaned, and only reported "Done". */
+    @Test
+    void adviceAndResultAskToRepeatALoopWhoseConditionReadsItsOwnTable() throws Exception {
+        String orphans = "DELETE FROM t WHERE id - 1 NOT IN (SELECT id FROM t)";
+        try (FrenoProcess job = change(List.of(), orphans + " LIMIT 10")) {
+            assertThat(job.awaitExit()).isOne();
+            assertThat(job.err()).contains("repeat the command until it changes no row");
+        }
+        try (FrenoProcess job = change(List.of(), orphans)) {
+            assertThat(job.awaitExit()).as(job.err()).isZero();
+            assertThat(job.out()).contains("repeat it until it changes no row");
+        }
     }
 }

@@ -83,14 +83,24 @@ final class BatchLimit {
         if (belongsToLoop(later, keys)) {
             return new RefusalReason(
                     "a statement with LIMIT is usually the body of a loop. freno is that loop: without the LIMIT, it"
-                            + " changes all rows that match, and chooses the size of the chunks. To change only as many rows"
-                            + " as the LIMIT says, " + howToKeep,
+                            + " changes all rows that match, and chooses the size of the chunks. "
+                            + adviseRepeating(keys)
+                            + "To change only as many rows as the LIMIT says, " + howToKeep,
                     removeLimit());
         }
         return new RefusalReason(
                 "freno does not guess whether this LIMIT selects the rows, or is left from a loop. Remove it to change"
                         + " all rows that match. To change only as many rows as the LIMIT says, " + howToKeep,
                 sql.tree() instanceof RowChange ? keepLimit(keys) : null);
+    }
+
+    /** A loop that deletes orphans also deletes the rows that its earlier batches have orphaned, and one job does not. */
+    private String adviseRepeating(KeyFinder keys) throws SQLException {
+        boolean readsOtherRows = sql.tree().descendants(Table.class).size() > (limited instanceof Query ? 2 : 1);
+        return readsOtherRows && !continuesAfterKey(keys)
+                ? "If the condition reads other rows that the statement changes, each run can make further rows match:"
+                        + " then repeat the command until it changes no row. "
+                : "";
     }
 
     /** Whether the statement is a copy of a certain number of rows, which only the database's client can run. */

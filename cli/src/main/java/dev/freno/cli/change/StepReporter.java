@@ -103,6 +103,10 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
         if (done.isLast()) {
             if (done.changed() == 0) {
                 run.database().rowSecurityHint(change.table()).ifPresent(view::printLine);
+            } else if (done.kept() == 0 && job.mayCauseNewMatches()) {
+                view.printLine(
+                        "Note: the job's own changes may have made further rows match. If this command replaces a"
+                                + " loop that ran until no row matched, repeat it until it changes no row.");
             }
             close();
             return;

@@ -20,8 +20,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -450,50 +448,18 @@ abstract class CheckpointContract extends ConcurrentWritesFixture {
         assertThat(runToEnd(createJob(task)).changed()).isEqualTo(CHUNK_ROWS);
     }
 
-    /** Regression: a resumed update left the rows before its checkpoint that had begun to match while it was stopped. */
+    /** Regression: a resumed update returned to the lower keys, and overwrote the application's newer values. */
     @ParameterizedTest
-    @CsvSource({
-        "n = 5, n = 0, true",
-        "n = NULL, n IS NOT NULL, true",
-        "n = 5, NOT EXISTS (SELECT 1 FROM numbers WHERE numbers.n = counters.n), true",
-        "n = 5, n < 9, false",
-        "n = 5, true, false",
-        "n = n + 1, n = 0, false"
-    })
-    void resumedUpdateRevisitsLowerKeysIfItIsIdempotentAndExcludesUpdatedRows(
-            String set, String where, boolean revisits) throws SQLException {
+    @CsvSource({"n = 5, n = 0", "n = NULL, n IS NOT NULL", "n = 5, true", "n = n + 1, n = 0"})
+    void resumedUpdateLeavesARowThatMatchesAgain(String set, String where) throws SQLException {
         createCounters();
         ChangeTask task = new ChangeTask.Update("counters", set, where);
         runOneChunk(createJob(task));
         executeSql("UPDATE counters SET n = 0 WHERE id = 1");
         ChangeJob resumed = createJob(task);
 
-        assertThat(runToEnd(resumed).changed()).isEqualTo(revisits ? 1_001 : 1_000);
-        assertThat(countRows("counters WHERE n = 0")).isEqualTo(revisits ? 0 : 1);
-        assertThat(resumed.omitsNewMatches()).isEqualTo(!revisits);
-    }
-
-    @Test
-    void resumedUpdateThatSearchesItsKeysRevisitsLowerKeys() throws SQLException {
-        createCounters();
-        String longList =
-                IntStream.rangeClosed(0, 2_000).mapToObj(String::valueOf).collect(Collectors.joining(", "));
-        ChangeTask task = new ChangeTask.Update("counters", "n = 5", "n = 0 AND id IN (" + longList + ")");
-        runOneChunk(createJob(task));
-        executeSql("INSERT INTO counters VALUES (0, 0)");
-
-        assertThat(runToEnd(createJob(task)).changed()).isEqualTo(1_001);
-    }
-
-    @Test
-    void updateThatHasReadItsTableTwiceEndsAtTheLastRow() throws SQLException {
-        createCounters();
-        ChangeTask task = new ChangeTask.Update("counters", "n = 5", "n = 0");
-        runOneChunk(createJob(task));
-        executeSql("UPDATE freno_jobs SET seen = 200000");
-        ChangeJob resumed = createJob(task);
-
-        assertThat(runToEnd(resumed).seen()).isEqualTo(200_900);
+        assertThat(runToEnd(resumed).changed()).isEqualTo(1_000);
+        assertThat(countRows("counters WHERE n = 0")).isOne();
         assertThat(resumed.omitsNewMatches()).isTrue();
     }
 

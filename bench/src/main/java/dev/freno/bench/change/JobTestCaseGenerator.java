@@ -122,7 +122,7 @@ final class JobTestCaseGenerator {
         }
         String assignments = action == JobAction.UPDATE ? dice.pickTemplateAndFillInNumbers(ASSIGNMENTS) : "";
         if (assignments.equals("times = 1") && reads != WhereClauseKind.CHANCE && extraDice.chanceOneIn(2)) {
-            // After a stop, such an update returns to the rows before its checkpoint.
+            // The condition excludes the updated rows, as a backfill's does.
             condition = "(" + condition + ") and times = 0";
         }
         return new JobTestCase(

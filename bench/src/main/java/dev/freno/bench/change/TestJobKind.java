@@ -23,6 +23,8 @@ public enum TestJobKind {
     TRIGGER_RACE(0.9),
     /** See {@link UnknownTriggerCase}. */
     UNKNOWN_TRIGGER(0.4),
+    /** See {@link MatchesAgainCase}. */
+    MATCHES_AGAIN(1),
     /** See {@link OutsideStopCase}. */
     OUTSIDE_STOP(0.9),
     /** See {@link KilledRunCase}. */
@@ -58,6 +60,7 @@ public enum TestJobKind {
             case TRIGGER_RACE -> TriggerRaceGenerator.prepare(database, schemaDice, dice);
             case UNKNOWN_TRIGGER -> UnknownTriggerCase.prepare(database, schemaDice, dice);
             case SCHEMA_CHANGE -> SchemaChangeCase.prepare(database, dice);
+            case MATCHES_AGAIN -> MatchesAgainCase.prepare(database, dice);
             case OUTSIDE_STOP -> new OutsideStopCase(database, dice);
             case KILLED_RUN -> new KilledRunCase(database, seed, dice);
             case FAILOVER -> FailoverCase.prepare(database, dice);

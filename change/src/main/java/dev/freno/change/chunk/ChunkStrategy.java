@@ -118,13 +118,12 @@ public final class ChunkStrategy {
      *
      * @param pageSize the number of keys that one search returns
      * @param shortRangeRows the number of rows that one search may filter, however small the table is
-     * @param revisitsLowerKeys whether a resumed job also examines the rows before its checkpoint
      */
-    public Chunker chunker(int pageSize, int shortRangeRows, boolean revisitsLowerKeys) throws SQLException {
+    public Chunker chunker(int pageSize, int shortRangeRows) throws SQLException {
         return transactions.runReadOnly(
                 TransactionPurpose.SEARCH,
                 open -> key.isUnique()
-                        ? new ChunkerChoice(transactions, plan, pageSize, shortRangeRows, revisitsLowerKeys)
+                        ? new ChunkerChoice(transactions, plan, pageSize, shortRangeRows)
                                 .chooseChunker(planWithoutList != null)
                         : KeylessStrategy.of(transactions, plan).chunker());
     }

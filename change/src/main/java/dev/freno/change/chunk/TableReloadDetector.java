@@ -289,17 +289,6 @@ public final class TableReloadDetector {
         return replaced > reverted ? Finding.UNCLEAR : Finding.RELOADED;
     }
 
-    /** Returns whether a sampled row satisfies a condition although it still has the values that the job has assigned. */
-    public boolean doesUpdatedRowMatch(Connection connection, TableSample sample, String condition)
-            throws SQLException {
-        ChangeWithWhereClause matching = Objects.requireNonNull(plan.matching());
-        List<RowKey> keys =
-                sample.rows().stream().map(row -> RowKey.decode(row.key())).toList();
-        Map<RowKey, String> now = readRowHashes(
-                connection, matching.from(), matching.alias(), condition, new ChunkRows.ByKeys(keys), keys.size());
-        return sample.rows().stream().anyMatch(row -> row.after().equals(now.get(RowKey.decode(row.key()))));
-    }
-
     /**
      * Returns whether most of the next rows of a key list no longer exist, as after a reload with different keys. The
      * sample of a delete cannot reveal such a reload, because the sampled rows are deleted anyway.

@@ -121,7 +121,7 @@ public final class DryRun {
         boolean hasList = strategy.mustCollectKeysFirst();
         Chunker chunker = hasList
                 ? createKeyListChunker()
-                : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1, size.keysPerIndexRead(), false);
+                : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1, size.keysPerIndexRead());
         ChunkWriter writer = strategy.writer(hasList, refusalIfStillMatching);
         JobPosition first = chunker.startPosition();
         if (!first.finished()) {

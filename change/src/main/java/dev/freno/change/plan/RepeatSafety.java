@@ -11,13 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param guardCondition for {@link Level#IF_CHANGED_ROWS_STOP_MATCHING}, the terms of the condition that have the same
  *     value for all updated rows; otherwise empty
  * @param doneMark how to tell the rows that an update has yet to change; null if their values do not show that
- * @param testOfAssignedColumns for an update with {@link Level#SAME_RESULT}, the terms of the condition that read an
- *     assigned column, as in {@code SET ip = NULL WHERE ip IS NOT NULL}; otherwise empty
  */
 public record RepeatSafety(
-        Level level, String guardCondition, @Nullable DoneMark doneMark, String testOfAssignedColumns) {
+        Level level, String guardCondition, @Nullable DoneMark doneMark) {
     public RepeatSafety(Level level, String guardCondition) {
-        this(level, guardCondition, null, "");
+        this(level, guardCondition, null);
     }
 
     /**

@@ -96,10 +96,8 @@ public final class ChunkExecutor {
                 : StartingPoint.resuming(earlier);
         KeyListMetadata list = start.list();
         this.listParts = start.listParts();
-        boolean revisitsLowerKeys =
-                earlier != null && list == null && ResumeCheck.revisitsLowerKeys(transactions, job, earlier);
         this.chunker = list == null
-                ? strategy.chunker(size.keysPerIndexRead(), size.keysPerIndexRead(), revisitsLowerKeys)
+                ? strategy.chunker(size.keysPerIndexRead(), size.keysPerIndexRead())
                 : new KeyListChunker(transactions, store, list, start.listedRows(), strategy.groupBoundaries());
         this.writer = new ChunkTransaction(
                 transactions,
@@ -112,7 +110,7 @@ public final class ChunkExecutor {
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         this.checkpoint = start.findFirstCheckpoint(transactions, job, chunker);
         // Without a key, a delete or update ends with a search of the whole table.
-        boolean examinesAllRows = revisitsLowerKeys
+        boolean examinesAllRows = plan.canRestartFromFirstRow()
                 || checkpoint.position().doneTo() == null
                 || (!plan.key().isUnique() && plan.matching() != null);
         this.omitsNewMatches = earlier != null && (isFinished(earlier) || list != null || !examinesAllRows);
@@ -328,7 +326,8 @@ public final class ChunkExecutor {
     }
 
     /** Returns the number of rows that this run has to change, or null if not all matching rows have been found. */
-    @Nullable Long matchingRowCount() {
+    @Nullable
+    Long matchingRowCount() {
         PostponedRows postponed = checkpoint.postponed();
         if (postponed.areLastRows()) {
             return (long) postponed.keys().size();

@@ -10,8 +10,6 @@ import dev.freno.change.checkpoint.KeyListMetadata;
 import dev.freno.change.chunk.TableReloadDetector;
 import dev.freno.change.chunk.find.KeyListChunker;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
-import dev.freno.change.session.TransactionRunner;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.table.Dialect;
@@ -90,32 +88,6 @@ final class ResumeCheck {
             return null;
         }
         throw cannotResume(plan, saved, problem);
-    }
-
-    /**
-     * Returns whether a resumed job also examines the rows before its checkpoint, which may have begun to match while the
-     * job was stopped. An update must be idempotent for that, and its condition must exclude the updated rows:
-     * {@code SET n = 5 WHERE true} would write them all again, and overwrite the application's newer values.
-     */
-    static boolean revisitsLowerKeys(TransactionRunner transactions, PreparedJob job, Checkpoint checkpoint)
-            throws SQLException {
-        ChangePlan plan = job.plan();
-        TableReloadDetector detector = job.detector();
-        String test = plan.repeatSafety().testOfAssignedColumns();
-        if (detector == null || test.isEmpty()) {
-            return plan.canRestartFromFirstRow();
-        }
-        return transactions.runReadOnly(TransactionPurpose.CHANGE, connection -> {
-            // A backfill must end even if its --run-time is too short for one pass over the table.
-            long rowsOfTwoPasses = 2 * plan.key().estimatedRows(connection) + MAX_ROWS_TO_READ_AGAIN;
-            if (checkpoint.position().seen() > rowsOfTwoPasses
-                    && !checkpoint.postponed().areLastRows()) {
-                return false;
-            }
-            return checkpoint.sample().rows().isEmpty()
-                    ? checkpoint.position().changed() == 0
-                    : !detector.doesUpdatedRowMatch(connection, checkpoint.sample(), test);
-        });
     }
 
     private static JobStoppedException cannotResume(ChangePlan plan, SavedCheckpoint saved, String problem) {

@@ -41,16 +41,10 @@ public final class ChunkerChoice {
     private final TableKey key;
     private final int pageSize;
     private final int shortRangeRows;
-    private final boolean revisitsLowerKeys;
     private final Chunker keysetChunker;
 
-    /** See {@code ChunkStrategy.chunker} for the parameters. */
-    public ChunkerChoice(
-            TransactionRunner transactions,
-            ChangePlan plan,
-            int pageSize,
-            int shortRangeRows,
-            boolean revisitsLowerKeys) {
+    /** See {@code ChunkStrategy.chunker} for the sizes. */
+    public ChunkerChoice(TransactionRunner transactions, ChangePlan plan, int pageSize, int shortRangeRows) {
         this.transactions = transactions;
         this.connection = transactions.connection();
         this.dialect = transactions.dialect();
@@ -58,8 +52,7 @@ public final class ChunkerChoice {
         this.key = plan.key();
         this.pageSize = pageSize;
         this.shortRangeRows = shortRangeRows;
-        this.keysetChunker = new KeysetChunker(transactions, key, revisitsLowerKeys);
-        this.revisitsLowerKeys = revisitsLowerKeys;
+        this.keysetChunker = new KeysetChunker(transactions, key, plan.canRestartFromFirstRow());
     }
 
     /** Must be called in a transaction of its own, because it changes settings of the query planner. */
@@ -184,6 +177,6 @@ public final class ChunkerChoice {
     private Chunker createIndexChunker(
             ChangeWithWhereClause matching, String condition, List<Column> columns, boolean isDescending, long rows) {
         IndexCursor cursor = new IndexCursor(dialect, key, matching.from(), matching.alias(), columns, isDescending);
-        return new IndexChunker(transactions, key, matching, condition, cursor, pageSize, rows, revisitsLowerKeys);
+        return new IndexChunker(transactions, key, matching, condition, cursor, pageSize, rows);
     }
 }

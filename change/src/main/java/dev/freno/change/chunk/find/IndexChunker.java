@@ -34,7 +34,6 @@ public final class IndexChunker implements Chunker {
     private final IndexCursor cursor;
     private final int pageSize;
     private final long estimatedRows;
-    private final boolean revisitsLowerKeys;
 
     private IndexCursor.Page page = new IndexCursor.Page(List.of(), List.of());
     private boolean isFirstPage;
@@ -58,7 +57,6 @@ public final class IndexChunker implements Chunker {
      *
      * @param searchCondition the job's condition, or for an {@link IndexRangeChunker} a part of that condition
      * @param pageSize the number of keys that are held in memory
-     * @param revisitsLowerKeys whether a resumed update searches from the first row, as a delete always does
      */
     public IndexChunker(
             TransactionRunner transactions,
@@ -67,8 +65,7 @@ public final class IndexChunker implements Chunker {
             String searchCondition,
             IndexCursor cursor,
             int pageSize,
-            long estimatedRows,
-            boolean revisitsLowerKeys) {
+            long estimatedRows) {
         this.transactions = transactions;
         this.key = key;
         this.matching = matching;
@@ -76,7 +73,6 @@ public final class IndexChunker implements Chunker {
         this.cursor = cursor;
         this.pageSize = pageSize;
         this.estimatedRows = estimatedRows;
-        this.revisitsLowerKeys = revisitsLowerKeys;
     }
 
     @Override
@@ -92,8 +88,8 @@ public final class IndexChunker implements Chunker {
         if (last == null) {
             return earlier.asFinished();
         }
-        JobPosition position = earlier.withRemainingKeyRange(
-                matching.deletesRows() || revisitsLowerKeys ? null : earlier.doneTo(), last.encode());
+        JobPosition position =
+                earlier.withRemainingKeyRange(matching.deletesRows() ? null : earlier.doneTo(), last.encode());
         rowsInPass = 0;
         readPage(position, List.of());
         return page.keys().isEmpty() ? position.asFinished() : setCurrentPosition(position);

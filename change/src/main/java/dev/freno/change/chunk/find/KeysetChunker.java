@@ -37,10 +37,10 @@ public final class KeysetChunker implements Chunker {
 
     private final TransactionRunner transactions;
     private final TableKey key;
-    private final boolean revisitsLowerKeys;
+    private final boolean canStartOver;
 
     /**
-     * The key at which a job with {@link #revisitsLowerKeys} was resumed. Rows with lower keys may have begun to match
+     * The key at which an interrupted {@code DELETE} job was resumed. Rows with lower keys may have begun to match
      * while the job was stopped, so the job rescans those rows after reaching the end of the table.
      */
     private @Nullable String resumedAt;
@@ -58,7 +58,7 @@ public final class KeysetChunker implements Chunker {
      */
     private record ChunkEnd(RowKey last, long rows, long maxRows) {}
 
-    public KeysetChunker(TransactionRunner transactions, TableKey key, boolean revisitsLowerKeys) {
+    public KeysetChunker(TransactionRunner transactions, TableKey key, boolean canStartOver) {
         if (!key.supportsKeysetPagination()) {
             throw new RefusedException(
                     Reason.NO_USABLE_KEY,
@@ -68,7 +68,7 @@ public final class KeysetChunker implements Chunker {
         }
         this.transactions = transactions;
         this.key = key;
-        this.revisitsLowerKeys = revisitsLowerKeys;
+        this.canStartOver = canStartOver;
     }
 
     @Override
@@ -88,8 +88,8 @@ public final class KeysetChunker implements Chunker {
         if (fresh.finished()) {
             return earlier.asFinished();
         }
-        boolean startsOver = revisitsLowerKeys && fresh.end().equals(earlier.doneTo());
-        resumedAt = revisitsLowerKeys && !startsOver ? earlier.doneTo() : null;
+        boolean startsOver = canStartOver && fresh.end().equals(earlier.doneTo());
+        resumedAt = canStartOver && !startsOver ? earlier.doneTo() : null;
         return earlier.withRemainingKeyRange(startsOver ? null : earlier.doneTo(), fresh.end());
     }
 

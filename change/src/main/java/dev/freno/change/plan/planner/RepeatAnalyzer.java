@@ -20,12 +20,10 @@ import dev.freno.change.syntax.TableSource.Factor;
 import dev.freno.change.syntax.TableSource.Table;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,24 +50,12 @@ public final class RepeatAnalyzer {
         }
         DoneMark doneMark = selectsSameRows && key.isEmpty() ? findDoneMark(statement) : null;
         if (selectsSameRows && assignsSameValuesAgain()) {
-            return new RepeatSafety(Level.SAME_RESULT, "", doneMark, findTestOfAssignedColumns(statement));
+            return new RepeatSafety(Level.SAME_RESULT, "", doneMark);
         }
         // A chunk tests the guard by the old keys of its rows, so the keys must stay.
         String guard =
                 selectsSameRows && !effects.mayChangeColumns(key) ? findGuardCondition(statement, effects.terms()) : "";
-        return new RepeatSafety(
-                guard.isEmpty() ? Level.UNSAFE : Level.IF_CHANGED_ROWS_STOP_MATCHING, guard, doneMark, "");
-    }
-
-    private String findTestOfAssignedColumns(ChunkedStatement update) {
-        Set<String> assigned = new HashSet<>();
-        update.targets().get(0).assignments().forEach(assignment -> assigned.addAll(update.columnsOf(assignment)));
-        return effects.terms().stream()
-                .map(ConditionTerm::expression)
-                .filter(term -> term.descendants(Expression.class).stream()
-                        .anyMatch(part -> !Collections.disjoint(findColumns(part), assigned)))
-                .map(term -> "(" + term.text() + ")")
-                .collect(Collectors.joining(" AND "));
+        return new RepeatSafety(guard.isEmpty() ? Level.UNSAFE : Level.IF_CHANGED_ROWS_STOP_MATCHING, guard, doneMark);
     }
 
     /**

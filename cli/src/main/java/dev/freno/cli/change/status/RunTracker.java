@@ -92,7 +92,8 @@ public final class RunTracker implements ThrottleListener {
             replaceCurrentJob(jobs.getLast().omittingNewMatches());
         }
         printer.printLine("Note: this run counts and changes only the rows after the checkpoint. Other rows that have"
-                + " begun to match since the job's first run stay unchanged.");
+                + " begun to match since the job's first run, or that match again, stay unchanged. After this job has finished, the"
+                + " same command starts a new job, which changes all rows that match then.");
     }
 
     /**

@@ -11,37 +11,34 @@ public final class ApplySpeed {
     /** The speed of a slow replica. A faster replica disproves it with the first writes of a job. */
     private static final double ASSUMED = 1e6;
 
-    /** A speed that no writes have confirmed for this many seconds may stem from cheaper writes than the next ones. */
-    private static final double MEMORY = 30;
+    /**
+     * A speed that no writes have confirmed for this many seconds is forgotten. Otherwise, a job with costly rows would
+     * start at the speed of the cheap job before it, and overshoot.
+     */
+    private static final double MEMORY = 1.5;
 
-    /** For this many seconds after the replica was behind, its speed is known, and measurements are averaged. */
-    private static final double KNOWN_FOR = 2;
+    /** A speed below the assumed one is kept longer, or each batch of small, slow statements would overshoot anew. */
+    private static final double MEMORY_OF_LOW_SPEED = 30;
 
     /** A measurement that differs from the known speed by more than this factor shows another kind of writes. */
     private static final double MAX_SCATTER = 2.5;
-
-    /** After this many seconds without writes near the estimated speed, the next writes may be another job's. */
-    private static final double PAUSE = 1;
-
-    private static final int MAX_STEPS = 100;
 
     /** The replica's latest steps of progress, newest first. */
     private final Deque<Step> steps = new ArrayDeque<>();
 
     private double bytesPerSecond = ASSUMED;
-    private double speedWhileBehind = ASSUMED;
     private double behindAt = Double.NEGATIVE_INFINITY;
-    private double confirmedAt = Double.NEGATIVE_INFINITY;
+    private double expiresAt = Double.NEGATIVE_INFINITY;
 
     private record Step(double bytes, double busyTime, double queueTime) {}
 
     public double bytesPerSecond(double now) {
-        if (now - confirmedAt > MEMORY) {
-            return ASSUMED;
-        }
-        // One fast moment of a replica that has recently been behind shows little about the writes after a pause.
-        boolean isDoubtful = now - confirmedAt > PAUSE && now - behindAt < MEMORY;
-        return isDoubtful ? Math.min(bytesPerSecond, Math.max(ASSUMED, speedWhileBehind)) : bytesPerSecond;
+        return now < expiresAt ? bytesPerSecond : ASSUMED;
+    }
+
+    /** Returns whether the replica has just been behind. Otherwise, it may be much faster than the estimate. */
+    boolean isKnown(double now) {
+        return now - behindAt < MEMORY;
     }
 
     /**
@@ -53,22 +50,31 @@ public final class ApplySpeed {
      * @param isBehind whether the replica certainly still has a queue of writes
      */
     public void recordStep(double bytes, double busyTime, double queueTime, boolean isBehind, double now) {
-        steps.addFirst(new Step(bytes, busyTime, queueTime));
-        if (steps.size() > MAX_STEPS) {
-            steps.removeLast();
+        if (now >= expiresAt) {
+            steps.clear();
         }
-        boolean isKnown = now - behindAt < KNOWN_FOR;
+        steps.addFirst(new Step(bytes, busyTime, queueTime));
+        boolean isKnown = isKnown(now);
         double before = bytesPerSecond(now);
-        double measured = measureOver(Math.max(queueTime, (isKnown ? 2 : 1) * UsualDelay.RESOLUTION), isBehind);
+        double span = Math.max(queueTime, (isKnown ? 2 : 1) * UsualDelay.RESOLUTION);
+        keepStepsOfLast(span);
+        double measured = measureOver(span, isBehind);
         if (isBehind || measured > before / MAX_SCATTER) {
             boolean isScatter = isKnown && measured < MAX_SCATTER * before && measured > before / MAX_SCATTER;
             double change = isBehind ? measured - before : Math.max(0, measured - before);
             bytesPerSecond = before + change * (isScatter ? Math.min(1, busyTime) : 1);
-            confirmedAt = now;
+            // With large chunks or a rare heartbeat, the next confirmation takes as long as this one.
+            expiresAt = now + busyTime + (bytesPerSecond < ASSUMED ? MEMORY_OF_LOW_SPEED : MEMORY);
         }
         if (isBehind) {
             behindAt = now;
-            speedWhileBehind = Math.min(before, bytesPerSecond);
+        }
+    }
+
+    private void keepStepsOfLast(double seconds) {
+        double busyTime = steps.stream().mapToDouble(Step::busyTime).sum();
+        while (busyTime - steps.getLast().busyTime >= seconds) {
+            busyTime -= steps.removeLast().busyTime;
         }
     }
 
@@ -83,9 +89,6 @@ public final class ApplySpeed {
             busyTime += step.busyTime;
             span = Math.max(span, Math.max(busyTime, step.queueTime));
             best = Math.max(best, bytes / span);
-            if (busyTime >= seconds) {
-                break;
-            }
         }
         return wasBehind ? bytes / busyTime : best;
     }

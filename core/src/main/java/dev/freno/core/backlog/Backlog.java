@@ -8,8 +8,26 @@ import dev.freno.core.store.InstanceKey;
  * @param seconds the time that the replica needs for these bytes at its recent speed
  * @param predictedLag the lag that a write would have if it were committed now
  * @param fill the part of the backlog that waiting would remove, as a share of its limit. From 1, jobs wait
+ * @param isGuess whether the backlog is full only at a speed that the replica's next position may disprove
+ * @param usualDelay the delay of a write that meets no queue
+ * @param positionInterval the usual time between two steps of the replica's position
+ * @param bytesPerSecond the replica's {@link ApplySpeed}
  */
-public record Backlog(InstanceKey host, double bytes, double seconds, double predictedLag, double fill) {
+public record Backlog(
+        InstanceKey host,
+        double bytes,
+        double seconds,
+        double predictedLag,
+        double fill,
+        boolean isGuess,
+        double usualDelay,
+        double positionInterval,
+        double bytesPerSecond) {
+    /** Creates a backlog that is certain, without the estimates that it stems from. */
+    public Backlog(InstanceKey host, double bytes, double seconds, double predictedLag, double fill) {
+        this(host, bytes, seconds, predictedLag, fill, false, 0, 0, 0);
+    }
+
     public boolean isFull() {
         return fill >= 1;
     }

@@ -21,6 +21,7 @@ public final class BacklogEstimator {
     /** The share of the usual delay, less one write's time to apply, that counts as transit. The rest may be work. */
     private static final double TRANSIT = 0.66;
 
+    /** The same heartbeat, read again, gives an instant that differs by up to this many seconds. */
     private static final double MIN_STEP = 0.02;
 
     private final InstanceKey host;
@@ -30,19 +31,15 @@ public final class BacklogEstimator {
     /** The usual time between two steps of the replica's position. */
     private final UsualDelay usualStep = new UsualDelay();
 
-    private ApplySpeed speed = new ApplySpeed();
+    private final ApplySpeed speed = new ApplySpeed();
     private UsualDelay usualDelay = new UsualDelay();
-    private double unappliedBytes;
     private double queueEmptyAt = Double.NEGATIVE_INFINITY;
     private double progressAt = Double.NEGATIVE_INFINITY;
     private double releasedUntil = Double.NEGATIVE_INFINITY;
     private double drainUntil = Double.NEGATIVE_INFINITY;
     private boolean isOverdue;
-    /** Since when the backlog has held jobs without lowering the lag. */
+    /** Since when the backlog has held jobs although the lag was below the threshold. */
     private double heldSince = Double.POSITIVE_INFINITY;
-
-    /** The highest lag since {@link #heldSince}. */
-    private double heldLag;
 
     private record Write(double bytes, double countedAt) {}
 
@@ -58,7 +55,6 @@ public final class BacklogEstimator {
         if (bytes > 0) {
             double merged = unapplied.size() < MAX_WRITES ? 0 : unapplied.removeLast().bytes;
             unapplied.add(new Write(merged + bytes, countedAt));
-            unappliedBytes += bytes;
             enqueue(bytes, countedAt);
         }
     }
@@ -69,18 +65,14 @@ public final class BacklogEstimator {
 
     /** Records a probe of the replica, which has applied everything that was written until {@code appliedUntil}. */
     public void recordProgress(double appliedUntil, double now) {
-        // The same heartbeat, read again, gives a slightly different instant, which is no step of the replica.
         boolean hasAdvanced = appliedUntil - releasedUntil > MIN_STEP;
         if (hasAdvanced && !unapplied.isEmpty() && unapplied.element().countedAt <= appliedUntil) {
             releasedUntil = appliedUntil;
             releaseWrites(appliedUntil, now);
         }
         isOverdue = !unapplied.isEmpty() && now > nextStepDueAt();
-
-        double lag = now - appliedUntil;
-        boolean holdsInVain = estimate(now).isFull() && lag < threshold && lag > heldLag - noise;
-        heldSince = holdsInVain ? Math.min(heldSince, now) : Double.POSITIVE_INFINITY;
-        heldLag = holdsInVain ? Math.max(heldLag, lag) : 0;
+        boolean isHeld = estimate(now).isFull() && now - appliedUntil < threshold;
+        heldSince = isHeld ? Math.min(heldSince, now) : Double.POSITIVE_INFINITY;
     }
 
     /** Bytes are not cost: a small statement can keep the replica busy for long. So jobs also wait for a late step. */
@@ -109,16 +101,14 @@ public final class BacklogEstimator {
             bytes += write.bytes;
             largestWrite = Math.max(largestWrite, write.bytes);
         }
-        unappliedBytes -= bytes;
         double busyTime = now - Math.max(progressAt, estimateArrival(oldestAt, largestWrite, now));
         usualStep.record(now - progressAt, threshold, now);
         progressAt = now;
 
         if (newestAt - heldSince > threshold) {
-            // Jobs had been held for a whole threshold before this write, and the lag has not fallen. So the lag is no
-            // queue, and the measured speed was only the rate of the application's writes.
+            // Jobs had been held for a whole threshold before this write, so its delay is no queue of theirs. Without
+            // this rule, a job has a third of its speed for eight thresholds after a replica has become distant.
             usualDelay = new UsualDelay();
-            speed = new ApplySpeed();
             heldSince = now;
         }
         double drainTime = usualDelay.record(now - newestAt, threshold, now);
@@ -142,6 +132,7 @@ public final class BacklogEstimator {
     }
 
     public Backlog estimate(double now) {
+        double unappliedBytes = unapplied.stream().mapToDouble(Write::bytes).sum();
         double queue = Math.max(0, queueEmptyAt - now);
         double limit = Math.max(LIMIT * (threshold - usualDelay.seconds()), noise);
         boolean mustWait = isOverdue || (now < drainUntil && queue > 0);
@@ -150,6 +141,27 @@ public final class BacklogEstimator {
                 unappliedBytes,
                 unappliedBytes / speed.bytesPerSecond(now),
                 unapplied.isEmpty() ? 0 : usualDelay.seconds() + queue,
-                Math.max(queue / limit, mustWait ? 1 : 0));
+                Math.max(queue / limit, mustWait ? 1 : 0),
+                queue >= limit && !mustWait && !speed.isKnown(now) && mayAwaitReplica(limit, now),
+                usualDelay.seconds(),
+                usualStep.seconds(),
+                speed.bytesPerSecond(now));
+    }
+
+    /**
+     * Returns whether the queue has only just reached its limit, and large writes have stopped since. A job that rests
+     * after a refusal is better served by a late answer. But gh-ost keeps writing while its check is unanswered.
+     */
+    private boolean mayAwaitReplica(double limit, double now) {
+        double filledAt = now;
+        double work = 0;
+        double laterWork = 0;
+        for (Write write : unapplied) {
+            double seconds = write.bytes / speed.bytesPerSecond(now);
+            filledAt = work < limit ? write.countedAt : filledAt;
+            work += seconds;
+            laterWork += write.countedAt > filledAt + UsualDelay.RESOLUTION / 2 ? seconds : 0;
+        }
+        return now - filledAt < noise && laterWork < UsualDelay.RESOLUTION;
     }
 }

@@ -1,5 +1,6 @@
 package dev.freno.core.check;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Pause;
 import dev.freno.core.rules.Throttle;
@@ -18,6 +19,11 @@ public sealed interface CheckVerdict {
 
     /** Returns whether the store exceeds a threshold or is about to, even if the app is exempt. */
     default boolean exceedsThreshold() {
+        return false;
+    }
+
+    /** Returns whether the check is refused by a backlog that the replica's next position may disprove. */
+    default boolean isRefusedByGuess() {
         return false;
     }
 
@@ -82,6 +88,18 @@ public sealed interface CheckVerdict {
         public boolean exceedsThreshold() {
             return decisive.reason() == CheckReason.THRESHOLD_EXCEEDED
                     || decisive.reason() == CheckReason.THRESHOLD_AHEAD;
+        }
+
+        @Override
+        public boolean isRefusedByGuess() {
+            if (reason != CheckReason.THRESHOLD_AHEAD) {
+                return false;
+            }
+            RequiredStoreVerdict blocker = blockingRequiredStore();
+            Backlog backlog = decisive.backlog();
+            return blocker == null
+                    ? backlog != null && backlog.isGuess()
+                    : blocker.verdict().isRefusedByGuess();
         }
 
         @Override

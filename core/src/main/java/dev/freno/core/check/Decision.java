@@ -157,6 +157,7 @@ public final class Decision {
      */
     public static boolean blocksLowPriorityChecks(CheckRequest request, CheckVerdict verdict) {
         return verdict.exceedsThreshold()
+                && !verdict.isRefusedByGuess()
                 && request.origin() != CheckOrigin.INTERNAL
                 && !request.isRead()
                 && !request.lowPriority();

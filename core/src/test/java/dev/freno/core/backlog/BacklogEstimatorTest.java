@@ -63,13 +63,57 @@ class BacklogEstimatorTest {
     }
 
     @Test
-    void speedOutlastsAPauseButNotAMinute() {
+    void nextJobDoesNotInheritAHighSpeed() {
         write(1, 50e6, 1);
-        write(10, 1e3, 1);
-        assertThat(afterBurst(1e6).isFull()).isFalse();
+        write(1, 1e3, 1);
+        assertThat(estimator.estimate(now).bytesPerSecond()).isGreaterThan(40e6);
 
-        write(60, 1e3, 1);
+        now += 1;
         assertThat(afterBurst(1e6).isFull()).isTrue();
+    }
+
+    @Test
+    void firstStepOfAJobIsNotAveragedWithThoseOfThePreviousJob() {
+        write(1, 50e6, 1);
+        now += 2;
+        write(0.05, 1e6, 1);
+
+        assertThat(afterBurst(1e6).isFull()).isTrue();
+    }
+
+    @Test
+    void lowSpeedOutlastsThePauseBetweenTwoBatches() {
+        write(1, 4e4, 4);
+        estimator.recordProgress(now, now + 3);
+        now += 13;
+
+        assertThat(afterBurst(1e4).isFull()).isTrue();
+    }
+
+    @Test
+    void backlogAtTheAssumedSpeedIsAGuessForAMoment() {
+        assertThat(afterBurst(2e6).isGuess()).isTrue();
+        now += 0.1;
+        assertThat(afterBurst(1e3).isGuess()).isTrue();
+
+        assertThat(estimator.estimate(now + 0.2)).matches(backlog -> backlog.isFull() && !backlog.isGuess());
+    }
+
+    @Test
+    void guessEndsIfLargeWritesGoOn() {
+        estimator.recordWrite(2e6, now);
+        now += 0.06;
+
+        assertThat(afterBurst(2e5).isGuess()).isFalse();
+    }
+
+    @Test
+    void backlogOfAReplicaThatHasJustBeenBehindIsNoGuess() {
+        write(1, 4e6, 2);
+        estimator.recordProgress(now, now + 1);
+        now += 1.1;
+
+        assertThat(afterBurst(2e6)).matches(backlog -> backlog.isFull() && !backlog.isGuess());
     }
 
     @Test

@@ -124,7 +124,10 @@ class BacklogMonitorTest {
     }
 
     private CompletableFuture<TurnAnswer> waitForAnswer(@Nullable String worker) {
-        Duration wait = Duration.ofMinutes(1);
+        return waitForAnswer(worker, Duration.ofMinutes(1));
+    }
+
+    private CompletableFuture<TurnAnswer> waitForAnswer(@Nullable String worker, Duration wait) {
         return checks.answerCheck(
                         request,
                         new CheckOptions(wait, worker, false),
@@ -166,6 +169,27 @@ class BacklogMonitorTest {
         assertThat(check()).isEqualTo(CheckReason.OK);
         assertThat(turn.getNow(null)).isInstanceOf(TurnAnswer.Granted.class);
         assertThat(freno.events).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0, 150, OK", "true, 0, 250, THRESHOLD_AHEAD", "true, 200000, 50, THRESHOLD_AHEAD"})
+    void guessDelaysAPlainCheckUntilTheReplicaHasAnswered(
+            boolean staysStalled, long furtherBytes, int millis, CheckReason reason) {
+        setup.threshold = 1;
+        isWriting = true;
+        start();
+        isStalled = true;
+        write(2_000_000);
+        freno.advanceTime(Duration.ofMillis(30));
+        var answer = waitForAnswer(null, Duration.ZERO);
+        freno.advanceTime(Duration.ofMillis(50));
+        assertThat(answer).isNotDone();
+        assertThat(freno.live.isLowPriorityBlocked(freno.now)).isFalse();
+
+        isStalled = staysStalled;
+        write(furtherBytes);
+        freno.advanceTime(Duration.ofMillis(millis));
+        assertThat(answer).isCompletedWithValueMatching(done -> done.verdict().reason() == reason);
     }
 
     @Test

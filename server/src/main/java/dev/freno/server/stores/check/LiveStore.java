@@ -133,7 +133,10 @@ public final class LiveStore {
             return;
         }
         backlogs = latest;
-        Comparator<Backlog> byFill = Comparator.comparingDouble(Backlog::fill).thenComparingDouble(Backlog::seconds);
+        // A guess about one replica must not hide that another one is measurably behind.
+        Comparator<Backlog> byFill = Comparator.comparing((Backlog backlog) -> backlog.isFull() && !backlog.isGuess())
+                .thenComparingDouble(Backlog::fill)
+                .thenComparingDouble(Backlog::seconds);
         Map<String, Backlog> fullest = new HashMap<>();
         latest.forEach((metric, replicas) -> fullest.put(metric, Collections.max(replicas, byFill)));
         state = state.withBacklogs(fullest);

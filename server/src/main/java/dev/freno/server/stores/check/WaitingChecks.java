@@ -58,6 +58,12 @@ public final class WaitingChecks implements AutoCloseable {
      */
     public static final Duration REVIEW_INTERVAL = Duration.ofNanos(Decision.LOW_PRIORITY_MARK_NANOS / 2);
 
+    /**
+     * Long enough for a replica to apply a batch, and for a probe of the primary and of the replica to show that. gh-ost,
+     * and a node that has forwarded the check, wait for a second.
+     */
+    private static final long MAX_GUESS_NANOS = Duration.ofMillis(200).toNanos();
+
     private static final Duration IDLE = Duration.ofSeconds(5);
 
     /**
@@ -78,13 +84,17 @@ public final class WaitingChecks implements AutoCloseable {
         private final CheckRequest request;
         private final RandomGenerator draw;
         private final String client;
+        /** Whether the client has not asked to wait, so that any refusal other than a guess ends the wait. */
+        private final boolean waitsOnlyForGuess;
+
         private final CompletableFuture<CheckVerdict> verdict = new CompletableFuture<>();
         private @Nullable Future<?> limit;
 
-        private WaitingCheck(CheckRequest request, RandomGenerator draw, String client) {
+        private WaitingCheck(CheckRequest request, RandomGenerator draw, String client, boolean waitsOnlyForGuess) {
             this.request = request;
             this.draw = draw;
             this.client = client;
+            this.waitsOnlyForGuess = waitsOnlyForGuess;
         }
 
         /** Returns a stage that completes with the check's final verdict, on one of freno's threads. It never fails. */
@@ -112,7 +122,8 @@ public final class WaitingChecks implements AutoCloseable {
 
     /**
      * Answers a check: waits for new readings if the present ones are too old, decides, and if refused waits until the
-     * check is allowed or the deadline passes.
+     * check is allowed or the deadline passes. A refusal by a guessed backlog waits for a moment even past the
+     * deadline, because a client may rest for ten seconds after it.
      *
      * @param draw the check's fixed random number, from {@link Checker#newConstantRandomGenerator}
      * @param client the client whose limit of waiting checks applies
@@ -129,11 +140,15 @@ public final class WaitingChecks implements AutoCloseable {
         Supplier<CompletionStage<CheckVerdict>> decided = () -> {
             Moment now = checker.now();
             CheckVerdict verdict = checker.check(check, now, draw);
-            if (untilNanos <= now.nanos() || !checker.mayPassAfterWaiting(check, verdict)) {
+            long waitNanos = untilNanos - now.nanos();
+            if (waitNanos <= 0 && verdict.isRefusedByGuess()) {
+                return enqueue(new WaitingCheck(check, draw, client, true), verdict, MAX_GUESS_NANOS)
+                        .verdict();
+            }
+            if (waitNanos <= 0 || !checker.mayPassAfterWaiting(check, verdict)) {
                 return CompletableFuture.completedStage(verdict);
             }
-            WaitingCheck waiter =
-                    startWaiting(check, draw, client, verdict, Duration.ofNanos(untilNanos - now.nanos()));
+            WaitingCheck waiter = startWaiting(check, draw, client, verdict, Duration.ofNanos(waitNanos));
             cancelActionReceiver.accept(() -> cancelWait(waiter));
             return waiter.verdict();
         };
@@ -154,7 +169,12 @@ public final class WaitingChecks implements AutoCloseable {
      */
     public WaitingCheck startWaiting(
             CheckRequest request, RandomGenerator draw, String client, CheckVerdict refusal, Duration atMost) {
-        WaitingCheck waiter = new WaitingCheck(request, draw, client);
+        return enqueue(new WaitingCheck(request, draw, client, false), refusal, atMost.toNanos());
+    }
+
+    private WaitingCheck enqueue(WaitingCheck waiter, CheckVerdict refusal, long waitNanos) {
+        CheckRequest request = waiter.request;
+        String client = waiter.client;
         thread.execute(() -> {
             if (closed || size >= MAX_WAITING || clients.getOrDefault(client, 0) >= MAX_WAITING_PER_CLIENT) {
                 waiter.verdict.complete(refusal);
@@ -162,8 +182,7 @@ public final class WaitingChecks implements AutoCloseable {
             }
             size++;
             clients.merge(client, 1, Integer::sum);
-            waiter.limit =
-                    thread.schedule(() -> answerWithCurrentVerdict(waiter), atMost.toNanos(), TimeUnit.NANOSECONDS);
+            waiter.limit = thread.schedule(() -> answerWithCurrentVerdict(waiter), waitNanos, TimeUnit.NANOSECONDS);
             StoreKey store = new StoreKey(request.storeType(), request.storeName());
             checker.waitingCheckCounts().recordWaitStart(store, request.app());
             queues.computeIfAbsent(store, added -> new WaitingCheckQueue()).add(waiter);
@@ -308,9 +327,12 @@ public final class WaitingChecks implements AutoCloseable {
                 CheckRequest latest = checker.resolveStoreAfterReload(request);
                 boolean needsNewReadings = checker.needsNewReadings(latest);
                 CheckVerdict verdict = checker.check(latest, now, first.draw);
+                boolean mayPass = first.waitsOnlyForGuess
+                        ? verdict.isRefusedByGuess()
+                        : checker.mayPassAfterWaiting(request, verdict);
                 // A check for an unknown store waits on the fallback store. If a reload has since added the requested
                 // store, end the wait and return the answer of the requested store.
-                if (latest.equals(request) && (needsNewReadings || checker.mayPassAfterWaiting(request, verdict))) {
+                if (latest.equals(request) && (needsNewReadings || mayPass)) {
                     refused.add(request);
                     if (verdict.reason() == CheckReason.THRESHOLD_AHEAD) {
                         checker.recordPlainCheck(request, verdict); // or the backlog would no longer be measured

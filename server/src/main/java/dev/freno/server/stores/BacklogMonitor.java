@@ -11,6 +11,8 @@ import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.OnDemandProbing.WriteDemand;
 import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeRequest;
+import dev.freno.server.stores.probe.SharedByteCounts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +26,13 @@ import org.jspecify.annotations.Nullable;
  * heartbeats. Guarded by the store's lock.
  */
 final class BacklogMonitor {
+    /** Writes count as large once they fill this share of a replica's backlog. */
+    private static final double FILL_OF_LARGE_WRITES = 0.1;
+
+    /** How soon a store looks again for the count that another store is reading. */
+    private static final long SHARED_COUNT_POLL_NANOS = Duration.ofMillis(2).toNanos();
+
+    private final SharedByteCounts sharedCounts;
     private final List<MetricSpec> metrics;
     private final LiveStore live;
     private final WrittenBytesSampler sampler;
@@ -34,13 +43,19 @@ final class BacklogMonitor {
     /** The instant until which the counting loop sleeps. */
     private long plannedCountNanos;
 
-    /** The primary's probe loop, and the loop that counts its bytes: the same one, or a {@link ByteCountConnection}. */
-    private record CountSource(ProbeLoop primary, ProbeLoop counter) {}
+    /**
+     * Where the bytes are counted.
+     *
+     * @param counter the primary's own probe loop, or that of a {@link ByteCountConnection}
+     * @param server the primary's name in {@link SharedByteCounts}
+     */
+    private record CountSource(ProbeLoop primary, ProbeLoop counter, String server) {}
 
     /** A standby can appear in two lag metrics, each with its own threshold. */
     private record Replica(int metric, InstanceKey host) {}
 
-    BacklogMonitor(StoreConfig config, LiveStore live) {
+    BacklogMonitor(StoreConfig config, LiveStore live, SharedByteCounts sharedCounts) {
+        this.sharedCounts = sharedCounts;
         this.metrics = config.spec().metrics();
         this.live = live;
         this.sampler = new WrittenBytesSampler(config);
@@ -54,18 +69,32 @@ final class BacklogMonitor {
         if (source == null || !loop.equals(source.counter)) {
             return ProbeRequest.NONE;
         }
-        ProbeRequest count = nextCount(nowNanos);
+        ProbeRequest count = shareOrPlanCount(source.server, nowNanos);
         plannedCountNanos = count.atNanos();
         return count;
+    }
+
+    /** Takes a due count from another store of the same server if possible, and returns this store's next query. */
+    private ProbeRequest shareOrPlanCount(String server, long nowNanos) {
+        SharedByteCounts.Count shared = sharedCounts.findCountAfter(server, sampler.lastCountNanos(), nowNanos);
+        if (shared != null && nextCount(nowNanos).atNanos() <= nowNanos) {
+            recordCount(OptionalLong.of(shared.bytes()), shared.askedNanos(), shared.answeredNanos(), nowNanos);
+        }
+        ProbeRequest next = nextCount(nowNanos);
+        return next.atNanos() > nowNanos || sharedCounts.claimNextCount(server, live.key(), nowNanos)
+                ? next
+                : new ProbeRequest(next.subject(), nowNanos + SHARED_COUNT_POLL_NANOS);
     }
 
     private ProbeRequest nextCount(long nowNanos) {
         return estimators.isEmpty() ? ProbeRequest.NONE : sampler.nextProbe(nowNanos);
     }
 
-    void startCounts(ProbeLoop primary, ProbeLoop counter) {
+    void startCounts(ProbeLoop primary, ProbeLoop counter, String serverFingerprint) {
         stopCounts();
-        source = new CountSource(primary, counter);
+        // The address alone is not enough: a pooler can lead each store to another server.
+        String server = primary.server() + " " + (serverFingerprint.isEmpty() ? live.key() : serverFingerprint);
+        source = new CountSource(primary, counter, server);
         restartCounts();
     }
 
@@ -105,12 +134,23 @@ final class BacklogMonitor {
         if (source == null || !loop.equals(source.counter)) {
             return;
         }
-        long bytes = sampler.recordCount(count, askedNanos, nowNanos);
+        if (count.isPresent()) {
+            sharedCounts.publishCount(
+                    source.server, new SharedByteCounts.Count(count.getAsLong(), askedNanos, nowNanos));
+        }
+        recordCount(count, askedNanos, nowNanos, nowNanos);
+    }
+
+    private void recordCount(OptionalLong count, long askedNanos, long answeredNanos, long nowNanos) {
+        long bytes = sampler.recordCount(count, askedNanos, answeredNanos);
         if (bytes > 0) {
             // A count that has waited for a commit includes that commit, so the time of the answer applies.
-            estimators.values().forEach(estimator -> estimator.recordWrite((double) bytes, toSeconds(nowNanos)));
+            estimators.values().forEach(estimator -> estimator.recordWrite((double) bytes, toSeconds(answeredNanos)));
             live.onDemandProbing().probeFrequently(nowNanos);
             publishBacklogs(nowNanos);
+            if (live.state().backlogs().values().stream().anyMatch(backlog -> backlog.fill() >= FILL_OF_LARGE_WRITES)) {
+                sampler.expectBurst(nowNanos);
+            }
         }
     }
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the counts of the bytes that a primary has written. It counts only while jobs ask and the primary writes,
- * so an idle store gets no further queries. Guarded by the store's lock.
+ * so an idle store gets no further queries. It counts often only while a burst is likely: during turns, at the
+ * start of a job, and after large writes. Guarded by the store's lock.
  */
 final class WrittenBytesSampler {
     /** Jobs that write twenty times as fast as a replica applies then add a fifth of the threshold between two counts. */
@@ -20,6 +21,12 @@ final class WrittenBytesSampler {
     private static final int MAX_COUNTS_PER_PROBE_INTERVAL = 5;
     private static final long SHORTEST_NANOS = Duration.ofMillis(10).toNanos();
     private static final long LONGEST_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** Otherwise, the bytes are counted after each check, and this much later: just before gh-ost's next check. */
+    private static final long LIGHT_WRITES_NANOS = Duration.ofMillis(70).toNanos();
+
+    /** For how long a burst stays likely. A job that was refused returns within this time. */
+    private static final long BURST_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** MariaDB adds up the counters of all its sessions, so with thousands of sessions, the counts are further apart. */
     private static final int PAUSE_PER_QUERY_TIME = 4;
@@ -37,6 +44,7 @@ final class WrittenBytesSampler {
     private long askedNanos = LONG_AGO;
     private long writtenNanos = LONG_AGO;
     private long countedNanos = LONG_AGO;
+    private long burstUntilNanos = LONG_AGO;
     private long pauseNanos;
     private long lastQueryNanos;
     private boolean isRejected;
@@ -63,7 +71,18 @@ final class WrittenBytesSampler {
         if (isWriteCertain || !hasDemand(nowNanos)) {
             writtenNanos = nowNanos;
         }
+        if (isWriteCertain || nowNanos - askedNanos > BURST_NANOS) {
+            expectBurst(nowNanos);
+        }
         askedNanos = nowNanos;
+    }
+
+    void expectBurst(long nowNanos) {
+        burstUntilNanos = nowNanos + BURST_NANOS;
+    }
+
+    long lastCountNanos() {
+        return countedNanos;
     }
 
     boolean hasDemand(long nowNanos) {
@@ -107,6 +126,9 @@ final class WrittenBytesSampler {
         }
         // The counts slow down while no job asks, so a monitor that checks now and then causes few of them.
         long restNanos = isQuiet ? LONGEST_NANOS : Math.min((countedNanos - askedNanos) / 4, LONGEST_NANOS);
+        if (countedNanos >= Math.max(burstUntilNanos, askedNanos)) {
+            restNanos = Math.max(restNanos, LIGHT_WRITES_NANOS);
+        }
         return new ProbeRequest(ProbeRequest.ProbeType.WRITTEN_BYTES, countedNanos + Math.max(pauseNanos, restNanos));
     }
 

@@ -26,6 +26,7 @@ import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.check.TurnChecks;
 import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.SharedByteCounts;
 import dev.freno.server.stores.turn.TurnAnswer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
@@ -58,9 +59,11 @@ class BacklogMonitorTest {
     private TurnChecks checks;
     private CheckRequest request = CheckRequest.forWriteCheck("job", "mysql", "main");
 
-    /** Whether a client sends a plain check every 10 ms, as {@code HEAD} does: without asking for the load. */
+    /** Whether a client sends plain checks, as {@code HEAD} does: without asking for the load. */
     private boolean isPolling = true;
 
+    private int pollMillis = 10;
+    private long bytesPerWrite = 100;
     private boolean isWriting;
     private boolean isStalled;
     private long transactions;
@@ -89,14 +92,14 @@ class BacklogMonitorTest {
 
     private void runOneMillisecond() {
         if (isWriting) {
-            write(100);
+            write(bytesPerWrite);
         }
         fast.position = primary.position;
         slow.position = isStalled ? slow.position : primary.position;
         if (freno.now % (10 * SteppedStore.MILLI) == 0) {
             loop.advanceTimeBy(10, TimeUnit.MILLISECONDS);
             loop.runPendingTasks();
-            if (isPolling) {
+            if (isPolling && freno.now % (pollMillis * SteppedStore.MILLI) == 0) {
                 var _ = check();
             }
         }
@@ -257,6 +260,47 @@ class BacklogMonitorTest {
 
         // The phase of the probes can put one more query of each server into the period.
         assertThat(withForesight).isLessThanOrEqualTo(startAndCountIdleQueries() + 3);
+    }
+
+    @Test
+    void pollerCausesFrequentCountsOnlyWhileTheWritesAreLarge() {
+        setup.threshold = 1;
+        pollMillis = 100;
+        isWriting = true;
+        start();
+        advanceSeconds(1);
+        assertThat(byteCountsInOneSecond()).isEqualTo(20);
+
+        bytesPerWrite = 10_000;
+        assertThat(byteCountsInOneSecond()).isGreaterThan(60);
+
+        bytesPerWrite = 100;
+        advanceSeconds(3);
+        assertThat(byteCountsInOneSecond()).isEqualTo(20);
+    }
+
+    @Test
+    void storesOnOneServerShareTheirCounts() {
+        setup.threshold = 1;
+        setup.sharedCounts = new SharedByteCounts();
+        isWriting = true;
+        start();
+        try (SteppedStore other = setup.buildStore().addUnlistedServer(primary).listHosts(slow)) {
+            other.now = freno.now;
+            freno.world = () -> {
+                runOneMillisecond();
+                other.live.recordPlainWriteCheck();
+                other.advanceOneMillisecond();
+            };
+            advanceSeconds(2);
+            assertThat(byteCountsInOneSecond()).isBetween(90L, 100L);
+
+            isWriting = false;
+            advanceSeconds(1);
+            stallAndWrite(BURST);
+            assertThat(largestBacklog()).isEqualTo((double) BURST);
+            assertThat(other.live.backlogs()).extracting(Backlog::bytes).containsExactly((double) BURST);
+        }
     }
 
     private int startAndCountIdleQueries() {

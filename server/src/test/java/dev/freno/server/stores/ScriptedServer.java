@@ -205,6 +205,11 @@ class ScriptedServer {
             }
 
             @Override
+            public String readServerFingerprint() {
+                return id;
+            }
+
+            @Override
             public boolean needsConnectionForByteCounts() {
                 return duringByteCount != null;
             }

@@ -27,6 +27,7 @@ import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeObserver;
 import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.stores.probe.SharedByteCounts;
 import dev.freno.server.stores.report.StoreListener;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
@@ -62,6 +63,7 @@ final class SteppedStore implements AutoCloseable {
     Runnable world = () -> {};
 
     private final StoreConfig config;
+    private final SharedByteCounts sharedCounts;
     private final ManualProbeThreads threads = new ManualProbeThreads();
     long now = 1_000 * MILLI;
 
@@ -80,10 +82,16 @@ final class SteppedStore implements AutoCloseable {
     private final class ManualProbeThreads extends ProbeThreads {
         private final List<LoopState> loops = new ArrayList<>();
 
-        @Nullable InetAddress found;
+        @Nullable
+        InetAddress found;
 
         ManualProbeThreads() {
             super(SteppedStore.this::currentMoment);
+        }
+
+        @Override
+        public SharedByteCounts byteCounts() {
+            return sharedCounts;
         }
 
         @Override
@@ -134,6 +142,10 @@ final class SteppedStore implements AutoCloseable {
 
     /** How a store is set up. */
     static final class Setup {
+        /** Stores with the same object share their counts, as those of one node do. Null for a node with one store. */
+        @Nullable
+        SharedByteCounts sharedCounts;
+
         double threshold = 1;
         boolean foresight;
         ProbeSettings probe = new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, DEADLINE);
@@ -141,7 +153,8 @@ final class SteppedStore implements AutoCloseable {
         /** The hosts whose lag is measured. On PostgreSQL, these are all hosts. */
         ProbeTarget ask = ProbeTarget.REPLICAS;
 
-        @Nullable InstanceKey primary;
+        @Nullable
+        InstanceKey primary;
 
         /** Whether the hosts come from asking the primary for its replicas, as with {@code --database}. */
         boolean findsAllReplicas;
@@ -167,6 +180,7 @@ final class SteppedStore implements AutoCloseable {
     }
 
     private SteppedStore(Setup setup) {
+        this.sharedCounts = setup.sharedCounts == null ? new SharedByteCounts() : setup.sharedCounts;
         List<MetricSpec> metrics = new ArrayList<>();
         boolean byPosition = setup.lag != ServerSettings.LagMethod.OF_THE_SERVER;
         metrics.add(new MetricSpec(

@@ -64,6 +64,11 @@ public interface DatabaseSession extends AutoCloseable {
         return false;
     }
 
+    /** Reads a text that differs between any two running servers; empty if the server rejects the query. */
+    default String readServerFingerprint() throws ServerException {
+        return "";
+    }
+
     /** Reads how much each database account has written on a primary. */
     default AccountStatistics readAccountStatistics() throws ServerException {
         return new StatisticsUnavailable("servers of this kind do not tell");

@@ -25,7 +25,7 @@ public sealed interface ProbeResult {
 
     record StandbyOrSlotMetrics(Map<InstanceKey, StandbyOrSlotReading> followers) implements ProbeResult {}
 
-    record ByteCountSetup(boolean needsOwnConnection) implements ProbeResult {}
+    record ByteCountSetup(String serverFingerprint, boolean needsOwnConnection) implements ProbeResult {}
 
     record WrittenBytes(OptionalLong count) implements ProbeResult {}
 
@@ -40,7 +40,8 @@ public sealed interface ProbeResult {
             case METRIC_OF_FOLLOWERS ->
                 new StandbyOrSlotMetrics(session.readStandbyOrSlotMetrics(request.metric(), askedNanos));
             case ACTIVE_SESSIONS -> new ActiveSessions(session.countActiveSessions());
-            case BYTE_COUNT_SETUP -> new ByteCountSetup(session.needsConnectionForByteCounts());
+            case BYTE_COUNT_SETUP ->
+                new ByteCountSetup(session.readServerFingerprint(), session.needsConnectionForByteCounts());
             case WRITTEN_BYTES -> new WrittenBytes(session.countWrittenBytes());
             case CONNECT_AGAIN -> throw new IllegalArgumentException("nothing to ask: " + request);
         };

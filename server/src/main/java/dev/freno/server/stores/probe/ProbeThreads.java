@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Starts one probe thread for each server, and holds the rate limits that these threads share. Thread-safe.
+ * Starts one probe thread for each server, and holds the rate limits and byte counts that these threads share. Thread-safe.
  *
  * <p>A probe is cheaper on a platform thread, but under CPU pressure hundreds of such threads starve the JIT compiler,
  * the threads that answer checks, and lock holders. So beyond 200 servers, virtual threads are used. The primary of
@@ -78,6 +78,7 @@ public class ProbeThreads implements AutoCloseable {
     private final AtomicLong connectNanos = new AtomicLong();
     private final AtomicLong retryNanos = new AtomicLong();
     private final AtomicLong renewalNanos = new AtomicLong();
+    private final SharedByteCounts byteCounts = new SharedByteCounts();
     private final LoginQueue logins = new LoginQueue();
     private final LoginQueue retries = new LoginQueue();
     private final Map<InstanceKey, UnresponsivePeriod> unresponsiveServers = new ConcurrentHashMap<>();
@@ -100,6 +101,10 @@ public class ProbeThreads implements AutoCloseable {
      */
     boolean shouldSwitchVirtualOrPlatform(boolean isHighPriority) {
         return Thread.currentThread().isVirtual() ? isHighPriority : !isHighPriority && running.get() > MAX_PLATFORM;
+    }
+
+    public SharedByteCounts byteCounts() {
+        return byteCounts;
     }
 
     public void start(String name, Runnable task) {

@@ -28,8 +28,8 @@ public abstract class SqlSession implements DatabaseSession {
     /** Returns a query for one text that differs between any two running servers, even copies of one image. */
     protected abstract String serverFingerprintQuery();
 
-    /** Reads the text that identifies the server; empty if the server rejects the query. */
-    final String readServerFingerprint() throws ServerException {
+    @Override
+    public final String readServerFingerprint() throws ServerException {
         return runQuery(() -> connection.query(serverFingerprintQuery()).firstRowText(0), _ -> "");
     }
 

@@ -87,10 +87,9 @@ final class SimulatedApp {
             time.after(time.random.nextDouble(0.02), this::handOutChunk);
         }
         if (gate == Gate.GHOST) {
-            time.repeat(0.1, () -> {
-                boolean isAllowed = store.checkPlainly();
-                time.after(0.05, () -> wasLastPollAllowed = isAllowed);
-            });
+            time.repeat(
+                    0.1,
+                    () -> store.sendPlainCheck(isAllowed -> time.after(0.05, () -> wasLastPollAllowed = isAllowed)));
         }
     }
 
@@ -113,7 +112,7 @@ final class SimulatedApp {
         askedAt.putIfAbsent(worker, time.now);
         switch (gate) {
             case WAIT, BLOCK, PLAIN -> store.enqueue(this, worker);
-            case GEM -> workOrRetry(worker, store.checkPlainly(), restAfterRefusal);
+            case GEM -> store.sendPlainCheck(isAllowed -> workOrRetry(worker, isAllowed, restAfterRefusal));
             case GHOST -> workOrRetry(worker, wasLastPollAllowed, 0.25);
             case NONE -> work(worker, 0);
         }

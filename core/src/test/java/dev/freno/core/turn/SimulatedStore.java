@@ -1,5 +1,6 @@
 package dev.freno.core.turn;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.backlog.BacklogEstimator;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.turn.SimulatedApp.Gate;
@@ -10,6 +11,7 @@ import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.IntToDoubleFunction;
 
@@ -71,7 +73,12 @@ final class SimulatedStore {
     private double probedPosition;
     private BacklogEstimator backlog;
     private double uncountedBytes;
+    private double bytesCountedAt;
+    private double checkedAt = Double.NEGATIVE_INFINITY;
+    private double burstUntil;
     private double backlogFill;
+    private boolean isBacklogAGuess;
+    private final Deque<Consumer<Boolean>> delayedChecks = new ArrayDeque<>();
     private int runningChunks;
     private int workerIds;
     private double sessionsCountedAt = Double.NEGATIVE_INFINITY;
@@ -142,17 +149,31 @@ final class SimulatedStore {
         backlog.recordProgress(time.clock() - (time.now - probedPosition), time.clock());
     }
 
-    /** The node counts bytes only while jobs ask. */
+    /** The node counts bytes only while jobs ask, and at each step only while a burst is likely. */
     private void countBytes() {
-        if (hasByteCounts && time.now > 0) {
-            primaryQueries++;
-            backlog.recordWrite(uncountedBytes, time.clock());
-            backlogFill = backlog.estimate(time.clock()).fill();
+        if (!hasByteCounts || time.now <= 0) {
+            uncountedBytes = 0;
+            return;
         }
-        uncountedBytes = 0;
+        boolean hasTurns = apps.stream().anyMatch(app -> time.clock() - app.turns.activeAt < 2);
+        boolean isCounted = hasTurns
+                || time.now < burstUntil
+                || time.now - bytesCountedAt > (checkedAt > bytesCountedAt ? 0.015 : 0.065);
+        double bytes = isCounted ? uncountedBytes : 0;
+        if (isCounted) {
+            primaryQueries++;
+            bytesCountedAt = time.now;
+            uncountedBytes = 0;
+        }
+        backlog.recordWrite(bytes, time.clock());
+        Backlog estimate = backlog.estimate(time.clock());
+        backlogFill = estimate.fill();
+        isBacklogAGuess = estimate.isGuess();
+        burstUntil = bytes > 0 && backlogFill >= 0.1 ? time.now + 2 : burstUntil;
     }
 
     private void runTimer() {
+        answerDelayedChecks();
         ledger.expireTurns(time.clock());
         ledger.recordLag(time.now - probedPosition, threshold, backlogFill, time.clock());
         worstLag = time.now < measureLagFrom ? 0 : Math.max(worstLag, time.now - replica.oldestUnapplied(time.now));
@@ -181,7 +202,32 @@ final class SimulatedStore {
         return "w" + workerIds++;
     }
 
-    boolean checkPlainly() {
+    /** The node delays a check for up to 0.2 s instead of refusing it by a guess. */
+    void sendPlainCheck(Consumer<Boolean> client) {
+        if (!(paces && hasForesight && isBacklogAGuess)) {
+            client.accept(checkPlainly());
+            return;
+        }
+        delayedChecks.add(client);
+        time.after(0.2, () -> {
+            if (delayedChecks.remove(client)) {
+                client.accept(checkPlainly());
+            }
+        });
+    }
+
+    /** The node allows one delayed check in each step. */
+    private void answerDelayedChecks() {
+        boolean isAllowed = false;
+        while (!isAllowed && !isBacklogAGuess && !delayedChecks.isEmpty()) {
+            isAllowed = checkPlainly();
+            delayedChecks.remove().accept(isAllowed);
+        }
+    }
+
+    private boolean checkPlainly() {
+        burstUntil = time.now - checkedAt > 2 ? time.now + 2 : burstUntil;
+        checkedAt = time.now;
         boolean isAllowed = isWithinThreshold() && !(paces && hasForesight && backlogFill >= 1);
         if (isAllowed) {
             ledger.recordPlainWrite(time.clock());

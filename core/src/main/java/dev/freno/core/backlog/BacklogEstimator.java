@@ -35,11 +35,15 @@ public final class BacklogEstimator {
     private UsualDelay usualDelay = new UsualDelay();
     private double queueEmptyAt = Double.NEGATIVE_INFINITY;
     private double progressAt = Double.NEGATIVE_INFINITY;
-    private double releasedUntil = Double.NEGATIVE_INFINITY;
+    /** The replica's latest position. It also advances through writes from before the first count. */
+    private Position position = new Position(Double.NEGATIVE_INFINITY, Double.NEGATIVE_INFINITY);
+
     private double drainUntil = Double.NEGATIVE_INFINITY;
     private boolean isOverdue;
     /** Since when the backlog has held jobs although the lag was below the threshold. */
     private double heldSince = Double.POSITIVE_INFINITY;
+
+    private record Position(double appliedUntil, double reachedAt) {}
 
     private record Write(double bytes, double countedAt) {}
 
@@ -65,10 +69,11 @@ public final class BacklogEstimator {
 
     /** Records a probe of the replica, which has applied everything that was written until {@code appliedUntil}. */
     public void recordProgress(double appliedUntil, double now) {
-        boolean hasAdvanced = appliedUntil - releasedUntil > MIN_STEP;
-        if (hasAdvanced && !unapplied.isEmpty() && unapplied.element().countedAt <= appliedUntil) {
-            releasedUntil = appliedUntil;
-            releaseWrites(appliedUntil, now);
+        if (appliedUntil - position.appliedUntil > MIN_STEP) {
+            position = new Position(appliedUntil, now);
+            if (!unapplied.isEmpty() && unapplied.element().countedAt <= appliedUntil) {
+                releaseWrites(appliedUntil, now);
+            }
         }
         isOverdue = !unapplied.isEmpty() && now > nextStepDueAt();
         boolean isHeld = estimate(now).isFull() && now - appliedUntil < threshold;
@@ -136,13 +141,17 @@ public final class BacklogEstimator {
         double queue = Math.max(0, queueEmptyAt - now);
         double limit = Math.max(LIMIT * (threshold - usualDelay.seconds()), noise);
         boolean mustWait = isOverdue || (now < drainUntil && queue > 0);
+        double busyFor = unapplied.isEmpty() ? 0 : now - Math.max(progressAt, unapplied.element().countedAt);
+        boolean isStalled = Math.min(busyFor - usualDelay.seconds(), now - position.reachedAt)
+                > longestStep() + UsualDelay.RESOLUTION;
         return new Backlog(
                 host,
                 unappliedBytes,
-                unappliedBytes / speed.bytesPerSecond(now),
+                Math.max(unappliedBytes / speed.bytesPerSecond(now), isOverdue || isStalled ? busyFor : 0),
                 unapplied.isEmpty() ? 0 : usualDelay.seconds() + queue,
                 Math.max(queue / limit, mustWait ? 1 : 0),
                 queue >= limit && !mustWait && !speed.isKnown(now) && mayAwaitReplica(limit, now),
+                isStalled ? now - position.reachedAt : 0,
                 usualDelay.seconds(),
                 usualStep.seconds(),
                 speed.bytesPerSecond(now));

@@ -138,6 +138,16 @@ class BacklogEstimatorTest {
     }
 
     @Test
+    void replicaThatAppliesWritesFromBeforeTheFirstCountIsLateButNotStalled() {
+        estimator.recordWrite(1e3, now);
+        estimator.recordProgress(now - 60, now);
+        estimator.recordProgress(now - 50, now + 5);
+
+        assertThat(estimator.estimate(now + 5).stalledFor()).isZero();
+        assertThat(estimator.estimate(now + 5).seconds()).isEqualTo(5);
+    }
+
+    @Test
     void jitterOfARareHeartbeatDoesNotMakeTheNextBeatOverdue() {
         // A reading that was 3 ms younger counted as a step, so half a second without a step held the jobs.
         for (int step = 1; step <= 1000; step++) {

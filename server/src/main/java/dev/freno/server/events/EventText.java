@@ -303,12 +303,19 @@ public final class EventText {
         return time.toMinutes() < 120 ? time.toMinutes() + " min" : time.toHours() + " h";
     }
 
-    /** Returns a text such as "db2:3306 needs 0.6 s for 1.2 MB". */
+    /**
+     * Returns a text such as "db2:3306 needs 0.6 s for 1.2 MB". The speed of a stalled replica is unknown, and the
+     * primary's bytes may not have been counted during the whole stall.
+     */
     public static String describeBacklog(Backlog backlog) {
         String seconds = String.format(Locale.ROOT, backlog.seconds() < 0.1 ? "%.2f s" : "%.1f s", backlog.seconds());
         String size = backlog.bytes() < 1e6
                 ? (long) Math.ceil(backlog.bytes() / 1e3) + " kB"
                 : String.format(Locale.ROOT, "%.1f MB", backlog.bytes() / 1e6);
+        if (backlog.stalledFor() >= 1) {
+            return backlog.host() + " lacks at least " + size + ", and has applied nothing for "
+                    + formatDuration(Duration.ofMillis((long) (1e3 * backlog.stalledFor())));
+        }
         return backlog.host() + " needs " + seconds + " for " + size;
     }
 

@@ -19,6 +19,7 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
+import dev.freno.server.events.EventText;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.stores.check.CheckOptions;
 import dev.freno.server.stores.check.Checker;
@@ -193,6 +194,19 @@ class BacklogMonitorTest {
         write(furtherBytes);
         freno.advanceTime(Duration.ofMillis(millis));
         assertThat(answer).isCompletedWithValueMatching(done -> done.verdict().reason() == reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {1, 600})
+    void stoppedReplicaIsNotReportedToNeedOnlyAMoment(double threshold) {
+        setup.threshold = threshold;
+        start();
+        stallAndWrite(42_000);
+        advanceSeconds(9);
+
+        assertThat(EventText.describeLongestBacklog(freno.live.backlogs()))
+                .matches("db:3 lacks at least 42 kB, and has applied nothing for 1[12].* s");
+        assertThat(freno.live.backlogs().getFirst().seconds()).isGreaterThan(11);
     }
 
     @Test

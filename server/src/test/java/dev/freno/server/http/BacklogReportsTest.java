@@ -103,6 +103,18 @@ class BacklogReportsTest {
     }
 
     @Test
+    void metricsHaveTheEstimatesOfEachReplica() throws IOException {
+        store.recordBacklog(0.5);
+
+        String labels = "{host=\"" + TestStores.HOST + "\",store=\"mysql/main1\"} ";
+        assertThat(node.get("/metrics").body())
+                .contains(
+                        "freno_host_usual_delay_seconds" + labels + "0.03",
+                        "freno_host_position_interval_seconds" + labels + "0.05",
+                        "freno_host_apply_bytes_per_second" + labels + "2000000.0");
+    }
+
+    @Test
     void explainNamesAStoreWithoutByteCounts() throws IOException {
         store.loseByteCounts();
 

@@ -59,7 +59,8 @@ final class StoreWithTurns {
 
     /** Publishes a backlog of 1.2 MB and 0.6 s. From a fill of 1, jobs wait. */
     void recordBacklog(double fill) {
-        store.setBacklogs(Map.of("lag", List.of(new Backlog(TestStores.HOST, 1.2e6, 0.6, 0.6, fill))));
+        store.setBacklogs(
+                Map.of("lag", List.of(new Backlog(TestStores.HOST, 1.2e6, 0.6, 0.6, fill, false, 0, 0.03, 0.05, 2e6))));
     }
 
     void loseByteCounts() {

@@ -47,6 +47,13 @@ final class MetricCatalog {
             refuses writes, otherwise 0 with the reason OK. Absent while the store is dormant.
             freno_host_value | store, metric, host | | The latest value of each host, including hosts that are left \
             out; NaN if there is no fresh value. At most %d series.
+            freno_host_usual_delay_seconds | store, host | | The part of a replica's lag that fewer writes would not \
+            remove, such as its distance. Absent while the backlog is not measured.
+            freno_host_position_interval_seconds | store, host | | The usual time between two advances of a \
+            replica's position, such as the interval of a heartbeat.
+            freno_host_apply_bytes_per_second | store, host | | The speed from which a replica's backlog is \
+            computed. A replica that keeps up may be faster. Without recent large writes, freno assumes 1 MB a \
+            second.
             freno_store_seconds_since_healthy | store | check.mysql.<store>.seconds_since_healthy | Whole seconds \
             since freno's own check of the store was last allowed, or, if it never was, since the node began to probe \
             the store.

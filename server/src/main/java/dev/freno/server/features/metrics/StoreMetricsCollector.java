@@ -42,8 +42,10 @@ final class StoreMetricsCollector {
             boolean hasHosts,
             Moment now) {
         int hostsLeft = hasHosts ? MAX_HOSTS : 0;
+        int replicasLeft = hostsLeft;
         for (LiveStore store : stores.allStores()) {
             addStoreMetrics(metrics, store, stores.evaluateStore(store, now));
+            replicasLeft = addReplicaEstimates(metrics, store, replicasLeft);
             StoreReport report = reports.apply(store.key());
             if (report != null) {
                 addInventoryMetrics(metrics, store.key().toString(), report.inventory(), now);
@@ -78,6 +80,19 @@ final class StoreMetricsCollector {
                     name,
                     verdict.reason().name());
         }
+    }
+
+    /** Exports the estimates behind each replica's backlog, and returns how many more replicas fit within the limit. */
+    private static int addReplicaEstimates(MetricWriter metrics, LiveStore store, int maxReplicas) {
+        String name = store.key().toString();
+        List<Backlog> backlogs = store.backlogs().stream().limit(maxReplicas).toList();
+        for (Backlog backlog : backlogs) {
+            String host = backlog.host().toString();
+            metrics.addSample("freno_host_usual_delay_seconds", backlog.usualDelay(), name, host);
+            metrics.addSample("freno_host_position_interval_seconds", backlog.positionInterval(), name, host);
+            metrics.addSample("freno_host_apply_bytes_per_second", backlog.bytesPerSecond(), name, host);
+        }
+        return maxReplicas - backlogs.size();
     }
 
     private static void addInventoryMetrics(MetricWriter metrics, String store, DiscoveryStatus inventory, Moment now) {

@@ -3,6 +3,7 @@ package dev.freno.core.backlog;
 import dev.freno.core.store.InstanceKey;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.DoubleSummaryStatistics;
 
 /**
  * Models one replica as a queue that the primary's writes fill, and that drains at the replica's {@link ApplySpeed}.
@@ -150,7 +151,7 @@ public final class BacklogEstimator {
                 Math.max(unappliedBytes / speed.bytesPerSecond(now), isOverdue || isStalled ? busyFor : 0),
                 unapplied.isEmpty() ? 0 : usualDelay.seconds() + queue,
                 Math.max(queue / limit, mustWait ? 1 : 0),
-                queue >= limit && !mustWait && !speed.isKnown(now) && mayAwaitReplica(limit, now),
+                queue >= limit && !mustWait && !speed.isKnown(now) && haveLargeWritesStopped(limit, now),
                 isStalled ? now - position.reachedAt : 0,
                 usualDelay.seconds(),
                 usualStep.seconds(),
@@ -158,19 +159,20 @@ public final class BacklogEstimator {
     }
 
     /**
-     * Returns whether the queue has only just reached its limit, and large writes have stopped since. A job that rests
-     * after a refusal is better served by a late answer. But gh-ost keeps writing while its check is unanswered.
+     * Returns whether jobs have stopped writing since the queue reached its limit. A job that rests after a refusal is
+     * better served by a late answer, but gh-ost keeps writing while its check is unanswered. One later write is
+     * tolerated, because a job's next check can arrive before its batch has been counted.
      */
-    private boolean mayAwaitReplica(double limit, double now) {
+    private boolean haveLargeWritesStopped(double limit, double now) {
         double filledAt = now;
         double work = 0;
-        double laterWork = 0;
+        DoubleSummaryStatistics laterWork = new DoubleSummaryStatistics();
         for (Write write : unapplied) {
             double seconds = write.bytes / speed.bytesPerSecond(now);
             filledAt = work < limit ? write.countedAt : filledAt;
             work += seconds;
-            laterWork += write.countedAt > filledAt + UsualDelay.RESOLUTION / 2 ? seconds : 0;
+            laterWork.accept(write.countedAt > filledAt + UsualDelay.RESOLUTION / 2 ? seconds : 0);
         }
-        return now - filledAt < noise && laterWork < UsualDelay.RESOLUTION;
+        return laterWork.getSum() - laterWork.getMax() < UsualDelay.RESOLUTION;
     }
 }

@@ -91,18 +91,21 @@ class BacklogEstimatorTest {
     }
 
     @Test
-    void backlogAtTheAssumedSpeedIsAGuessForAMoment() {
+    void backlogAtTheAssumedSpeedIsAGuessUntilTheReplicaIsLate() {
         assertThat(afterBurst(2e6).isGuess()).isTrue();
         now += 0.1;
         assertThat(afterBurst(1e3).isGuess()).isTrue();
 
-        assertThat(estimator.estimate(now + 0.2)).matches(backlog -> backlog.isFull() && !backlog.isGuess());
+        estimator.recordProgress(now - 1, now + 2.5);
+        assertThat(estimator.estimate(now + 2.5)).matches(backlog -> backlog.isFull() && !backlog.isGuess());
     }
 
     @Test
     void guessEndsIfLargeWritesGoOn() {
         estimator.recordWrite(2e6, now);
         now += 0.06;
+        assertThat(afterBurst(2e6).isGuess()).as("a second batch").isTrue();
+        now += 0.02;
 
         assertThat(afterBurst(2e5).isGuess()).isFalse();
     }

@@ -1,6 +1,5 @@
 package dev.freno.core.turn;
 
-
 import dev.freno.core.turn.SimulatedApp.Gate;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -58,13 +57,15 @@ class HealthyStoreSimulationTest {
         });
     }
 
-    @Test
-    void clientThatRestsAfterARefusalIsNotRefused() {
+    @ParameterizedTest
+    @CsvSource({"0.02, 0.05", "0.07, 0"})
+    void clientThatRestsAfterARefusalIsNotRefused(double chunk, double computeTime) {
         measureCost(store -> {
-            SimulatedApp app = addJob(store, Gate.GEM, 1, 0.02, 1.8e6);
-            app.computeTime = 0.05;
-            app.restAfterRefusal = 10;
-        });
+                    SimulatedApp app = addJob(store, Gate.GEM, 1, chunk, 1.8e6);
+                    app.computeTime = computeTime;
+                    app.restAfterRefusal = 10;
+                })
+                .assertAtMost("most refusals", run -> run.refusals, 0);
     }
 
     @Test

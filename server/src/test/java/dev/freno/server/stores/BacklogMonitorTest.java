@@ -191,7 +191,7 @@ class BacklogMonitorTest {
         assertThat(freno.live.isLowPriorityBlocked(freno.now)).isFalse();
 
         isStalled = staysStalled;
-        write(furtherBytes);
+        bytesPerWrite += furtherBytes;
         freno.advanceTime(Duration.ofMillis(millis));
         assertThat(answer).isCompletedWithValueMatching(done -> done.verdict().reason() == reason);
     }

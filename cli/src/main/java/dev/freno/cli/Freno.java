@@ -1,11 +1,11 @@
 package dev.freno.cli;
 
 import dev.freno.cli.command.FrenoCommand;
-import dev.freno.cli.job.ChangeCommand;
-import dev.freno.cli.job.CheckCommand;
-import dev.freno.cli.job.RunCommand;
-import dev.freno.cli.job.WaitCommand;
-import dev.freno.cli.jobs.JobsCommand;
+import dev.freno.cli.jobadmin.JobsCommand;
+import dev.freno.cli.jobcommands.ChangeCommand;
+import dev.freno.cli.jobcommands.CheckCommand;
+import dev.freno.cli.jobcommands.RunCommand;
+import dev.freno.cli.jobcommands.WaitCommand;
 import dev.freno.cli.log.LogLevels;
 import dev.freno.cli.migration.CompareCommand;
 import dev.freno.cli.migration.ImportRulesCommand;

@@ -1,4 +1,4 @@
-package dev.freno.cli.job;
+package dev.freno.cli.jobcommands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.freno.cli.jobs;
+package dev.freno.cli.jobadmin;
 
 import dev.freno.change.table.Dialect;
 import dev.freno.change.table.PostgreSqlDialect;

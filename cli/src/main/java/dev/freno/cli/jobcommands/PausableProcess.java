@@ -1,4 +1,4 @@
-package dev.freno.cli.job;
+package dev.freno.cli.jobcommands;
 
 import java.io.BufferedReader;
 import java.io.IOException;

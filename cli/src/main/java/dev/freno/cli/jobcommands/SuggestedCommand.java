@@ -1,4 +1,4 @@
-package dev.freno.cli.job;
+package dev.freno.cli.jobcommands;
 
 import dev.freno.cli.command.FrenoCommand;
 import dev.freno.server.net.ShellWords;

@@ -1,4 +1,4 @@
-package dev.freno.cli.job;
+package dev.freno.cli.jobcommands;
 
 import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.request.NodeClient;

@@ -7,6 +7,6 @@
  * package {@code change} runs the job.
  */
 @NullMarked
-package dev.freno.cli.job;
+package dev.freno.cli.jobcommands;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.freno.cli.jobs;
+package dev.freno.cli.jobadmin;
 
 import dev.freno.change.checkpoint.JobRegistry;
 import dev.freno.change.checkpoint.JobRegistry.SavedStatus;

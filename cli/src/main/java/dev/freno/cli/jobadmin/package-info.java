@@ -6,6 +6,6 @@
  * by its sessions, which are named {@code freno change 7f3a12}, and is stopped by ending them.
  */
 @NullMarked
-package dev.freno.cli.jobs;
+package dev.freno.cli.jobadmin;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.freno.cli.job;
+package dev.freno.cli.jobcommands;
 
 import dev.freno.change.task.ChangeTask;
 import dev.freno.cli.change.ChangeRun;

@@ -1,4 +1,4 @@
-package dev.freno.cli.jobs;
+package dev.freno.cli.jobadmin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -1,4 +1,4 @@
-package dev.freno.cli.job;
+package dev.freno.cli.jobcommands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,7 +34,7 @@ class PausableProcessTest {
     @Test
     void commandIsTerminatedIfFrenoIsKilledWhilePausingIt() throws Exception {
         String shell = FrenoProcess.PROJECT
-                .resolve("cli/src/test/resources/dev/freno/cli/job/shell-of-killed-freno")
+                .resolve("cli/src/test/resources/dev/freno/cli/jobcommands/shell-of-killed-freno")
                 .toString();
         try (PausableProcess process = PausableProcess.start(List.of("sleep", "600"), clock::get, shell)) {
             process.pause();

@@ -1,6 +1,6 @@
 package dev.freno.cli.change;
 
-import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.server.events.DurationText;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZonedDateTime;
@@ -68,6 +68,6 @@ public record Deadline(ZonedDateTime start, ZonedDateTime end) {
     }
 
     private static String format(Duration time) {
-        return DisplayFormat.formatDuration(time.toMillis());
+        return DurationText.formatDuration(time.toMillis());
     }
 }

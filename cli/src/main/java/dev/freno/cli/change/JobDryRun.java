@@ -111,6 +111,6 @@ final class JobDryRun {
                 flag = " with --max-rate";
             }
         }
-        return ": about " + ProgressPrinter.formatDuration(total) + flag + ", if nothing holds the job.";
+        return ": about " + ProgressPrinter.formatJobTime(total) + flag + ", if nothing holds the job.";
     }
 }

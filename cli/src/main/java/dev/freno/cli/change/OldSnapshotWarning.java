@@ -51,7 +51,7 @@ final class OldSnapshotWarning {
             view.printLine("Warning: session " + oldest.sessionId() + " ("
                     + oldest.sessionName().replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ")
                     + ") has had a snapshot open "
-                    + (isOld ? "for " + ProgressPrinter.formatDuration(age) : "while the job ran")
+                    + (isOld ? "for " + ProgressPrinter.formatJobTime(age) : "while the job ran")
                     + ". Until it ends, " + upkeep.removerOfDeadRows()
                     + " cannot remove the dead rows that the job leaves, and queries can get slower.");
         }

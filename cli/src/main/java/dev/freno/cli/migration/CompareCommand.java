@@ -10,6 +10,7 @@ import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.core.rules.AppName;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.responses.ConsensusStatusResponse;
 import java.io.IOException;
@@ -194,10 +195,9 @@ public final class CompareCommand extends NodeCommand {
                 long different = comparisons.stream()
                         .filter(CheckComparison::hasDifferences)
                         .count();
-                terminal.redraw(
-                        List.of(now.toSeconds() + " s of " + DisplayFormat.formatDuration(time.toMillis()) + ": "
-                                + DisplayFormat.pluralize(comparisons.size(), "check", "checks") + ", "
-                                + (different == 0 ? "no difference yet" : different + " answered differently so far")));
+                terminal.redraw(List.of(now.toSeconds() + " s of " + DurationText.formatDuration(time.toMillis()) + ": "
+                        + DisplayFormat.pluralize(comparisons.size(), "check", "checks") + ", "
+                        + (different == 0 ? "no difference yet" : different + " answered differently so far")));
                 TimeUnit.NANOSECONDS.sleep(next.minus(elapsedSince(start)).toNanos());
                 now = elapsedSince(start);
             } while (!isStopped && now.compareTo(time) < 0);
@@ -220,7 +220,7 @@ public final class CompareCommand extends NodeCommand {
                 ? "the same answers" + (momentary.isEmpty() ? "" : ", but for moments")
                 : lasting.size() + " of them " + (lasting.size() == 1 ? "is" : "are") + " answered differently";
         out().println(DisplayFormat.pluralize(checked.size(), "check", "checks") + " for "
-                + DisplayFormat.formatDuration(elapsed.toMillis()) + ": "
+                + DurationText.formatDuration(elapsed.toMillis()) + ": "
                 + answers + "."
                 + (checked.stream().anyMatch(comparison -> comparison.wasBehind)
                         ? ""

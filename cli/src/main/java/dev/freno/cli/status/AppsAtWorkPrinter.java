@@ -8,6 +8,7 @@ import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.WindowSize;
 import dev.freno.core.rules.AppName;
 import dev.freno.server.counters.CheckCounters;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.AppAtWork;
 import dev.freno.server.responses.StoreStatus;
@@ -67,7 +68,7 @@ final class AppsAtWorkPrinter {
     private static String describeCause(AppAtWork app) {
         String cause = app.slowedBy().isEmpty() ? "-" : app.slowedBy();
         if (app.noTurnSeconds() > 0) {
-            return cause + " (no turn for " + DisplayFormat.formatDuration(1_000 * app.noTurnSeconds()) + ")";
+            return cause + " (no turn for " + DurationText.formatDuration(1_000 * app.noTurnSeconds()) + ")";
         }
         return cause + (app.silentSeconds() == 0 ? "" : " (no check for " + app.silentSeconds() + " s)");
     }

@@ -4,6 +4,7 @@ import dev.freno.cli.request.CheckFlags;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.PauseText;
 import dev.freno.server.config.TextSanitizer;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.ActiveRuleEntry;
 import dev.freno.server.responses.ConfigReloadStatus;
@@ -88,7 +89,7 @@ public final class NodeStatus {
             return hasLeader() ? "accepts" : "no leader";
         }
         Long since = store.status.refusingSinceMillis();
-        return "refuses" + (since == null ? "" : ", " + DisplayFormat.formatDuration(nowMillis - since));
+        return "refuses" + (since == null ? "" : ", " + DurationText.formatDuration(nowMillis - since));
     }
 
     /** Returns the first line of the status, such as "1 of 3 stores refuses writes". */

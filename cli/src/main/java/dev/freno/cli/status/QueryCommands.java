@@ -9,6 +9,7 @@ import dev.freno.cli.request.NodeCommand.SingleRequestCommand;
 import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.EventJson;
 import dev.freno.server.responses.EventsResponse;
@@ -115,7 +116,7 @@ public final class QueryCommands {
                 out.print(events.isEmpty() ? "" : System.lineSeparator());
                 waitsOfApp.printCauses(out);
             } else if (events.isEmpty()) {
-                out.println("Nothing happened within " + DisplayFormat.formatDuration(since.toMillis()) + ".");
+                out.println("Nothing happened within " + DurationText.formatDuration(since.toMillis()) + ".");
             }
             if (response.hasMore()) {
                 err().println("warning: older events are not shown: add --limit 5000, --app or --store");

@@ -11,6 +11,7 @@ import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.WindowSize;
 import dev.freno.cli.terminal.WordWrap;
 import dev.freno.core.rules.AppName;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.AppWait;
 import dev.freno.server.responses.MissingTimeRange;
@@ -157,7 +158,7 @@ final class WaitReport {
     }
 
     private static String formatWait(long millis) {
-        return millis < 1_000 ? "<1 s" : DisplayFormat.formatDuration(millis);
+        return millis < 1_000 ? "<1 s" : DurationText.formatDuration(millis);
     }
 
     /** Omits the year and the seconds. */

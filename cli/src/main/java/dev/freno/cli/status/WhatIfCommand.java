@@ -8,6 +8,7 @@ import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.request.StoreArgument;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.MetricHistory;
 import dev.freno.server.responses.MissingTimeRange;
@@ -145,7 +146,7 @@ public final class WhatIfCommand extends NodeCommand.AnswerPrintingCommand {
             throw new ParameterException(
                     spec.commandLine(),
                     "freno cannot suggest a threshold from a lag that it has set itself: it paced jobs on " + store
-                            + " for " + DisplayFormat.formatDuration(sample.pacedMillis())
+                            + " for " + DurationText.formatDuration(sample.pacedMillis())
                             + " of this period. Choose the lag that the readers of the replicas tolerate");
         }
         values.sort(null);
@@ -164,8 +165,7 @@ public final class WhatIfCommand extends NodeCommand.AnswerPrintingCommand {
                         ? ""
                         : " instead of " + DisplayFormat.thresholdWithUnit(recordedThreshold, unit))
                 + (result.metric().equals("default") ? "" : " for " + result.metric()) + ", in the last "
-                + DisplayFormat.formatDuration(DisplayFormat.parseEpochMillis(result.to()) - fromMillis)
-                        .replace(" 00 min", "")
+                + DurationText.formatDuration(DisplayFormat.parseEpochMillis(result.to()) - fromMillis)
                 + ":");
         out.println();
         if (result.apps().isEmpty()) {
@@ -193,9 +193,9 @@ public final class WhatIfCommand extends NodeCommand.AnswerPrintingCommand {
         for (SimulatedApp app : apps.subList(0, Math.min(MAX_LISTED_APPS, apps.size()))) {
             table.addRow(
                     app.app(),
-                    DisplayFormat.formatDuration(app.simulated().totalMillis()),
-                    DisplayFormat.formatDuration(app.recorded().totalMillis()),
-                    DisplayFormat.formatDuration(app.simulated().longestMillis()),
+                    DurationText.formatDuration(app.simulated().totalMillis()),
+                    DurationText.formatDuration(app.recorded().totalMillis()),
+                    DurationText.formatDuration(app.simulated().longestMillis()),
                     app.simulated().cause());
         }
         table.print(out);

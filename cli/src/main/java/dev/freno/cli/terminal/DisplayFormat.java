@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats numbers, durations and times for display, in the same way as the node's web page. */
 public final class DisplayFormat {
-    private static final long SECOND = 1_000;
-    private static final long MINUTE = 60 * SECOND;
     private static final Pattern INSTANT = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?Z");
 
     private DisplayFormat() {}
@@ -57,15 +55,6 @@ public final class DisplayFormat {
     public static String formatNumber(double value) {
         double rounded = Math.abs(value) >= 100 ? Math.rint(value) : Math.rint(value * 1_000) / 1_000;
         return rounded == Math.rint(rounded) ? Long.toString((long) rounded) : Double.toString(rounded);
-    }
-
-    /** Formats a duration, such as "12 s", "20 min" or "3 h 05 min". */
-    public static String formatDuration(long millis) {
-        long minutes = Math.round((double) millis / MINUTE);
-        if (millis < MINUTE) {
-            return Math.max(0, millis / SECOND) + " s";
-        }
-        return minutes < 90 ? minutes + " min" : minutes / 60 + " h " + padToTwoDigits(minutes % 60) + " min";
     }
 
     /** Formats an instant as local time of day, preceded by the date unless the date is today. */

@@ -184,7 +184,7 @@ public sealed interface Event {
     record StoreAllowsWrites(StoreKey store, Duration refusedFor) implements StoreEvent {
         @Override
         public String text() {
-            return store + " accepts writes after " + EventText.formatDuration(refusedFor);
+            return store + " accepts writes after " + DurationText.formatInOneUnit(refusedFor);
         }
     }
 
@@ -193,7 +193,7 @@ public sealed interface Event {
         @Override
         public String text() {
             return store + ": no client asks about it, so its hosts are asked only every "
-                    + EventText.formatDuration(interval);
+                    + DurationText.formatInOneUnit(interval);
         }
     }
 
@@ -202,7 +202,7 @@ public sealed interface Event {
         @Override
         public String text() {
             return store + ": a client asks about it, so its hosts are asked every "
-                    + EventText.formatDuration(interval);
+                    + DurationText.formatInOneUnit(interval);
         }
     }
 
@@ -269,7 +269,7 @@ public sealed interface Event {
         @Override
         public String text() {
             return store + ": " + host + " has a" + EventText.formatMetricValueLabel(metric) + " again after "
-                    + EventText.formatDuration(failedFor);
+                    + DurationText.formatInOneUnit(failedFor);
         }
     }
 
@@ -330,7 +330,7 @@ public sealed interface Event {
         @Override
         public String text() {
             return store + ": freno has forgotten " + server + ", which was unreachable and not listed by any source"
-                    + " for " + EventText.formatDuration(absentFor);
+                    + " for " + DurationText.formatInOneUnit(absentFor);
         }
     }
 

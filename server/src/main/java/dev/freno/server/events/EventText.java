@@ -52,7 +52,7 @@ public final class EventText {
             String account, List<String> apps, double share, Duration silentFor) {
         return Math.round(share * 100) + " % of what is written comes from the account " + account + ", and no app "
                 + String.join(" or ", apps.stream().limit(MAX_NAMED).toList()) + " has asked freno for "
-                + (silentFor.toMinutes() < 2 ? silentFor.toSeconds() + " s" : formatDuration(silentFor));
+                + (silentFor.toMinutes() < 2 ? silentFor.toSeconds() + " s" : DurationText.formatInOneUnit(silentFor));
     }
 
     /** Describes the effect of a command, without its sender and reason, which the caller shows separately. */
@@ -291,18 +291,6 @@ public final class EventText {
         };
     }
 
-    /** Formats a duration for people, in milliseconds, seconds, minutes or hours, depending on its length. */
-    public static String formatDuration(Duration time) {
-        long millis = time.toMillis();
-        if (millis < 1_000) {
-            return millis + " ms";
-        }
-        if (millis < 120_000) {
-            return String.format(Locale.ROOT, "%.1f s", millis / 1e3);
-        }
-        return time.toMinutes() < 120 ? time.toMinutes() + " min" : time.toHours() + " h";
-    }
-
     /**
      * Returns a text such as "db2:3306 needs 0.6 s for 1.2 MB". The speed of a stalled replica is unknown, and the
      * primary's bytes may not have been counted during the whole stall.
@@ -314,7 +302,7 @@ public final class EventText {
                 : String.format(Locale.ROOT, "%.1f MB", backlog.bytes() / 1e6);
         if (backlog.stalledFor() >= 1) {
             return backlog.host() + " lacks at least " + size + ", and has applied nothing for "
-                    + formatDuration(Duration.ofMillis((long) (1e3 * backlog.stalledFor())));
+                    + DurationText.formatInOneUnit(Duration.ofMillis((long) (1e3 * backlog.stalledFor())));
         }
         return backlog.host() + " needs " + seconds + " for " + size;
     }

@@ -1,7 +1,7 @@
 package dev.freno.server.sources;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.events.EventText;
+import dev.freno.server.events.DurationText;
 import java.time.Duration;
 
 /**
@@ -20,7 +20,7 @@ public record HostControls(boolean remembersServers, boolean isFromFlags, Durati
                 ? "To let freno forget such servers by itself, set `"
                         + (isFromFlags ? "--forget-after" : "ReplicationSettings.ForgetAfterSeconds") + "`."
                 : "freno forgets a server by itself once it has been unreachable and unlisted for "
-                        + EventText.formatDuration(forgetAfter) + ".";
+                        + DurationText.formatInOneUnit(forgetAfter) + ".";
     }
 
     /** Returns whether {@code forget-host} removes this host. The writer itself reports Aurora's readers. */

@@ -2,6 +2,7 @@ package dev.freno.cli.change.status;
 
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.client.Answer;
+import dev.freno.server.events.DurationText;
 import java.time.Duration;
 
 /** Formats the progress of a run's current job, as in "50 %  600,000 deleted  10,000/s  done at 14:32". */
@@ -21,7 +22,7 @@ final class ProgressLine {
         Answer refusal = status.refusalLasting(RunStatus.NOTICEABLE_WAIT);
         if (refusal != null) {
             return share + "held for "
-                    + DisplayFormat.formatDuration(status.timeInWait().toMillis()) + ": "
+                    + DurationText.formatDuration(status.timeInWait().toMillis()) + ": "
                     + WaitReasons.describeRefusal(refusal);
         }
         return share

@@ -3,6 +3,7 @@ package dev.freno.cli.change.status;
 import dev.freno.change.run.StepResult;
 import dev.freno.change.upkeep.Upkeep;
 import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.server.events.DurationText;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -137,10 +138,10 @@ public final class ProgressPrinter {
         printLine(new RunSummary(status).describeStoppedRun() + (advice.isEmpty() ? "" : " " + advice));
     }
 
-    /** Formats a duration for the user, such as "0.4 s", "12 s" or "3 h 05 min". */
-    public static String formatDuration(Duration time) {
+    /** Formats a time of the job, which has decimals if it is short: "0.4 s", "12 s" or "3 h 05 min". */
+    public static String formatJobTime(Duration time) {
         return time.toSeconds() < TENTHS_BELOW_SECONDS
                 ? DisplayFormat.valueWithUnit(time.toMillis() / 1e3, "s")
-                : DisplayFormat.formatDuration(time.toMillis());
+                : DurationText.formatDuration(time.toMillis());
     }
 }

@@ -114,7 +114,7 @@ public record RunStatus(
         double share = isFinished ? 1 : hasUnfinishedJob() ? currentJob().completedShare() : -1;
         return new JobStatus(
                 state,
-                isFinished ? "after " + ProgressPrinter.formatDuration(elapsed) : detail,
+                isFinished ? "after " + ProgressPrinter.formatJobTime(elapsed) : detail,
                 timeInState.toSeconds(),
                 share < 0 ? -1 : (int) Math.round(100 * share),
                 jobs.stream()

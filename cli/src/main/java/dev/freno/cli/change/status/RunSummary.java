@@ -20,7 +20,7 @@ record RunSummary(RunStatus status) {
         }
         RowTotals rows = status.rowsOfThisRun();
         return "Done: " + describe(rows) + (rows.tables().size() > 1 ? "," : "") + " in "
-                + ProgressPrinter.formatDuration(status.elapsed()) + "." + describeRowsAboveCount() + describeWaits()
+                + ProgressPrinter.formatJobTime(status.elapsed()) + "." + describeRowsAboveCount() + describeWaits()
                 + describeEarlierRuns();
     }
 
@@ -75,7 +75,7 @@ record RunSummary(RunStatus status) {
         Duration held = status.holds().total();
         String text = held.toMillis() < SHOWN_WAIT_MILLIS
                 ? ""
-                : " Held for " + ProgressPrinter.formatDuration(held) + describeCausesOfHolds();
+                : " Held for " + ProgressPrinter.formatJobTime(held) + describeCausesOfHolds();
         String slowdowns = status.slowdowns().describeAll();
         if (!slowdowns.isEmpty()) {
             text += (text.isEmpty() ? " Slowed" : ", slowed") + " down " + slowdowns;
@@ -88,7 +88,7 @@ record RunSummary(RunStatus status) {
         List<String> causes = holds.stream()
                 .filter(hold -> hold.time().toMillis() >= SHOWN_WAIT_MILLIS)
                 .limit(SHOWN_CAUSES)
-                .map(hold -> ProgressPrinter.formatDuration(hold.time()) + ": " + hold.description())
+                .map(hold -> ProgressPrinter.formatJobTime(hold.time()) + ": " + hold.description())
                 .toList();
         String text =
                 causes.size() > 1 ? String.join("; ", causes) : holds.getFirst().description();

@@ -204,7 +204,7 @@ public final class RunTracker implements ThrottleListener {
 
     private String describeRecentSlowdown() {
         if (isRecentAndNoticeable(lastHoldEndedMillis, endedHolds.total())) {
-            return "for " + ProgressPrinter.formatDuration(endedHolds.total()) + " by waits: " + lastHoldReason;
+            return "for " + ProgressPrinter.formatJobTime(endedHolds.total()) + " by waits: " + lastHoldReason;
         }
         return isRecentAndNoticeable(lastSlowdownEndedMillis, slowdowns.timeOf(lastSlowdown))
                 ? slowdowns.describe(lastSlowdown)

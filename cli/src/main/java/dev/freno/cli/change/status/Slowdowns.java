@@ -54,7 +54,7 @@ public record Slowdowns(Map<Cause, Duration> times, String nearLimit) {
 
     /** Describes one cause, as in "for 12 s by --max-rate". */
     String describe(Cause cause) {
-        return "for " + ProgressPrinter.formatDuration(timeOf(cause)) + " by "
+        return "for " + ProgressPrinter.formatJobTime(timeOf(cause)) + " by "
                 + switch (cause) {
                     case LOAD -> "the load on the primary";
                     case NEAR_LIMIT -> nearLimit;

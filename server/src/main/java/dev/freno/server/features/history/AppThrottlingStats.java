@@ -2,6 +2,7 @@ package dev.freno.server.features.history;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.server.counters.WaitCause;
+import dev.freno.server.events.DurationText;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -61,8 +62,8 @@ public record AppThrottlingStats(
     }
 
     String describeLongestWait() {
-        String longest = HistorySummary.formatDuration(longestMillis);
-        return longest.equals(HistorySummary.formatDuration(millis())) ? "" : ", " + longest + " at a stretch";
+        String longest = DurationText.formatNonZero(longestMillis);
+        return longest.equals(DurationText.formatNonZero(millis())) ? "" : ", " + longest + " at a stretch";
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.freno.server.features.history;
 
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.events.EventText;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -74,7 +75,7 @@ public final class HistorySummary {
                         ? " No app was held."
                         : " Held: "
                                 + joinNames(throttledApps.stream()
-                                        .map(app -> app.app() + " for " + formatDuration(app.millis()))
+                                        .map(app -> app.app() + " for " + DurationText.formatNonZero(app.millis()))
                                         .toList())
                                 + ".";
         List<String> pacedApps = tally.listPacedApps();
@@ -110,7 +111,7 @@ public final class HistorySummary {
         String last = formatEndTime(refused);
         String when = wasAlwaysRefusing && refusedMillis >= MINUTE
                 ? range
-                : "for " + formatDuration(refusedMillis)
+                : "for " + DurationText.formatNonZero(refusedMillis)
                         + (first.equals(last) ? " at " + first : " between " + first + " and " + last) + zone;
         return name + " refused writes " + when + "." + describeRefusalCauses(refused);
     }
@@ -125,7 +126,7 @@ public final class HistorySummary {
         String range = "from " + formatTime(fromMillis) + " to " + formatEndTime(recorded) + zone;
         return unknownMillis == 0
                 ? "all the time " + range
-                : range + "; nothing is known of " + formatDuration(unknownMillis) + " in between";
+                : range + "; nothing is known of " + DurationText.formatNonZero(unknownMillis) + " in between";
     }
 
     /**
@@ -161,7 +162,7 @@ public final class HistorySummary {
         return (finding.host() == null
                         ? " No host counted"
                         : " " + finding.host() + " had no value" + metricNameSuffix(finding))
-                + (millis < MINUTE ? "" : " for " + formatDuration(millis) + ", first") + " at "
+                + (millis < MINUTE ? "" : " for " + DurationText.formatNonZero(millis) + ", first") + " at "
                 + formatTime(first.atMillis)
                 + ".";
     }
@@ -197,16 +198,5 @@ public final class HistorySummary {
 
     private String formatTime(long millis) {
         return clock.format(Instant.ofEpochMilli(millis));
-    }
-
-    /** Formats a duration as "40 s", "25 min" or "3 h 10 min". */
-    static String formatDuration(long millis) {
-        long minutes = Math.round((double) millis / MINUTE);
-        if (millis < MINUTE) {
-            return millis < 1000 ? "less than 1 s" : millis / 1000 + " s";
-        }
-        return minutes < 120
-                ? minutes + " min"
-                : minutes / 60 + " h" + (minutes % 60 == 0 ? "" : " " + minutes % 60 + " min");
     }
 }

@@ -1,5 +1,6 @@
 package dev.freno.server.features.history;
 
+import dev.freno.server.events.DurationText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -73,15 +74,15 @@ public record ThresholdSimulationResult(
         public String describe() {
             long before = recorded == null ? 0 : recorded.millis();
             if (simulated == null) {
-                return name + " would not have been held, but was held for " + HistorySummary.formatDuration(before);
+                return name + " would not have been held, but was held for " + DurationText.formatNonZero(before);
             }
-            String time = HistorySummary.formatDuration(simulatedThrottledMillis());
-            boolean isSame = before > 0 && time.equals(HistorySummary.formatDuration(before));
+            String time = DurationText.formatNonZero(simulatedThrottledMillis());
+            boolean isSame = before > 0 && time.equals(DurationText.formatNonZero(before));
             String cause = simulated.describeCause("because of ");
             return name + " would have been held for " + time
                     + (isSame
                             ? ", as it was"
-                            : before == 0 ? ", and was not" : " instead of " + HistorySummary.formatDuration(before))
+                            : before == 0 ? ", and was not" : " instead of " + DurationText.formatNonZero(before))
                     + simulated.describeLongestWait() + (cause.isEmpty() ? "" : ", " + cause);
         }
     }
@@ -145,7 +146,7 @@ public record ThresholdSimulationResult(
     }
 
     private String describePacedTime() {
-        return "freno cannot predict the " + HistorySummary.formatDuration(pacedMillis)
+        return "freno cannot predict the " + DurationText.formatNonZero(pacedMillis)
                 + " in which it paced jobs by turns or by the backlog. The lag then follows the threshold,"
                 + " so a lower threshold usually slows such jobs instead of holding them.";
     }

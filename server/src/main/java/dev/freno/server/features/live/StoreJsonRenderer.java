@@ -14,7 +14,7 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
-import dev.freno.server.events.EventText;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import dev.freno.server.http.check.VerdictFormatter;
 import dev.freno.server.net.JsonWriter;
@@ -304,7 +304,7 @@ public final class StoreJsonRenderer {
         Long confirmed = inventory.confirmedAtNanos();
         if (inventory.isFailing() && confirmed != null && now.nanos() - confirmed > OLD_INVENTORY_NANOS) {
             return "its host discovery last"
-                    + " succeeded " + EventText.formatDuration(Duration.ofNanos(now.nanos() - confirmed))
+                    + " succeeded " + DurationText.formatInOneUnit(Duration.ofNanos(now.nanos() - confirmed))
                     + " ago: " + inventory.failure();
         }
         List<MetricReading> readings = report.hosts().stream()

@@ -3,10 +3,10 @@ package dev.freno.server.features.webhooks;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.Event.EventTopic;
 import dev.freno.server.events.EventEntry;
-import dev.freno.server.events.EventText;
 import dev.freno.server.features.webhooks.Webhooks.LeaderLocation;
 import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.stores.report.StoreReport;
@@ -209,7 +209,7 @@ final class Webhook implements AutoCloseable {
                             settings.minFailureDuration().isZero()
                                             || failure.event instanceof Event.UnthrottledWriterDetected
                                     ? ""
-                                    : " This has lasted for " + EventText.formatDuration(lasted) + ".");
+                                    : " This has lasted for " + DurationText.formatInOneUnit(lasted) + ".");
                 }
             }
         }

@@ -14,6 +14,7 @@ import dev.freno.core.rules.Pause;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.events.EventText;
 import dev.freno.server.http.check.RefusalCauseAndRemedy;
 import dev.freno.server.http.check.VerdictFormatter;
@@ -274,7 +275,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
     }
 
     private static String formatAge(long nanos) {
-        return EventText.formatDuration(Duration.ofNanos(Math.max(0, nanos))) + " ago";
+        return DurationText.formatInOneUnit(Duration.ofNanos(Math.max(0, nanos))) + " ago";
     }
 
     /** Describes a metric's value or failure and its threshold, as a clause for a sentence. */
@@ -307,7 +308,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                         : "it is paced by the backlog, and " + EventText.describeBacklog(finding.backlog());
             case STALE ->
                 host + " has no fresh value" + ofMetric + ": the last one is "
-                        + EventText.formatDuration(Duration.ofNanos(finding.ageNanos())) + " old";
+                        + DurationText.formatInOneUnit(Duration.ofNanos(finding.ageNanos())) + " old";
             case PROBE_FAILED ->
                 host + " has no value" + ofMetric + (failure == null ? "" : ": " + failure.description() + why);
             case READ_ONLY ->

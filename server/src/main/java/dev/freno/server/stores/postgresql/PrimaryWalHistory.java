@@ -108,7 +108,7 @@ final class PrimaryWalHistory {
                 : new Failure(
                         ProbeFailureKind.NOT_CAUGHT_UP,
                         "it still lacks what the primary had written when freno first asked, "
-                                + WalConsumerMonitor.formatDuration(
+                                + WalConsumerMonitor.formatSeconds(
                                         (askedNanos - clock.oldestSampleNanos()) / NANOS_PER_SECOND)
                                 + " ago",
                         askedNanos);

@@ -3,7 +3,7 @@ package dev.freno.server.stores.postgresql;
 import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.events.EventText;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.net.SqlConnection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -57,7 +57,8 @@ final class ReplayDelayFinder {
      *
      * @param isConnected whether the standby has a running WAL receiver
      */
-    @Nullable ReadingExplanation findDelayCause(boolean isConnected) throws SQLException {
+    @Nullable
+    ReadingExplanation findDelayCause(boolean isConnected) throws SQLException {
         long now = moments.now().nanos();
         if (queriedNanos == 0 || now - queriedNanos > REFRESH_INTERVAL.toNanos()) {
             ReadingExplanation wait = readStartupProcessWaitEvent();
@@ -90,7 +91,7 @@ final class ReplayDelayFinder {
         String blocker = row[2] == null
                 ? ""
                 : ": pid " + row[2] + " of " + row[3] + ", for "
-                        + EventText.formatDuration(
+                        + DurationText.formatInOneUnit(
                                 Duration.ofSeconds((long) Double.parseDouble(String.valueOf(row[4]))));
         return new ReadingExplanation("its replay waits for a query there" + blocker, KnownProblem.REPLAY_WAITS);
     }

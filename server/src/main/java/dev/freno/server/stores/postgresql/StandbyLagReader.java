@@ -281,7 +281,7 @@ final class StandbyLagReader {
     private StandbyOrSlotReading disconnectedStandbyReading(
             long lastNanos, long askedNanos, DisconnectPolicy disconnectPolicy) {
         double seconds = (askedNanos - lastNanos) / NANOS_PER_SECOND;
-        String since = "has not been connected to the primary for " + WalConsumerMonitor.formatDuration(seconds);
+        String since = "has not been connected to the primary for " + WalConsumerMonitor.formatSeconds(seconds);
         if (disconnectPolicy == DisconnectPolicy.HOLDS_UNTIL_SKIPPED) {
             return missingStandbyFailure(since + ", and holds jobs until it is back or skipped", askedNanos);
         }

@@ -7,6 +7,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.events.DurationText;
 import dev.freno.server.events.EventText;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
@@ -275,7 +276,7 @@ final class WalConsumerMonitor {
                             : "";
         } else if (!isSubscriber) {
             double growth = observedSeconds < 1 ? 0 : (retainedBytes - last.retainedBytes) / observedSeconds;
-            note += (isConnected ? " and" : ",") + " has confirmed nothing for " + formatDuration(seconds)
+            note += (isConnected ? " and" : ",") + " has confirmed nothing for " + formatSeconds(seconds)
                     + (!isAbandoned
                             ? ", and can hold jobs until " + formatFutureTimeUtc(ABANDONED_AFTER.toSeconds() - seconds)
                             : growth < 1
@@ -283,7 +284,7 @@ final class WalConsumerMonitor {
                                     : ", and the slot keeps " + formatBytes(growth * SECONDS_PER_HOUR)
                                             + " more each hour"
                                             + (safeWalBytes > 0
-                                                    ? ": there is room for " + formatDuration(safeWalBytes / growth)
+                                                    ? ": there is room for " + formatSeconds(safeWalBytes / growth)
                                                     : ""))
                     + (isConnected && slot[5] != null ? "; it may need a heartbeat table" : "");
         }
@@ -390,8 +391,8 @@ final class WalConsumerMonitor {
         return cell == null ? Double.NaN : Double.parseDouble(cell.toString());
     }
 
-    static String formatDuration(double seconds) {
-        return EventText.formatDuration(Duration.ofSeconds((long) seconds));
+    static String formatSeconds(double seconds) {
+        return DurationText.formatInOneUnit(Duration.ofSeconds((long) seconds));
     }
 
     private static String formatBytes(double bytes) {

@@ -6,6 +6,7 @@ import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.counters.WaitCause;
+import dev.freno.server.events.DurationText;
 import java.time.ZoneId;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -147,8 +148,8 @@ class SummaryTest {
 
     @Test
     void briefRefusalDoesNotLastZeroSeconds() {
-        assertThat(HistorySummary.formatDuration(300)).isEqualTo("less than 1 s");
-        assertThat(HistorySummary.formatDuration(1_000)).isEqualTo("1 s");
+        assertThat(DurationText.formatNonZero(300)).isEqualTo("less than 1 s");
+        assertThat(DurationText.formatNonZero(1_000)).isEqualTo("1 s");
     }
 
     /** Regression: the summary read "No app was held", although an app of low priority had got no turn at all. */

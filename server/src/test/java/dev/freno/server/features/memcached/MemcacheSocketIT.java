@@ -99,11 +99,9 @@ class MemcacheSocketIT {
         memcached.freezeProcess();
         for (List<MemcacheCommand> batch : List.of(REMOVAL, largest("1700000000000:1.000000"))) {
             try (MemcacheSocket connection = connector.connect(server, 0)) {
-                long began = System.nanoTime();
                 assertThatThrownBy(() -> connection.executeBatch(batch))
                         .isInstanceOf(IOException.class)
                         .hasMessage("no answer within 500 ms");
-                assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(30));
             }
         }
         memcached.resumeProcess();

@@ -62,6 +62,7 @@ class LoginsIT {
     static void start() throws IOException {
         // Both servers resolve a relative path in their data directory.
         mariaDb = MariaDbCluster.start(TestClusterConfig.ofReplicas(1).withTls().withSetting("socket", "my.sock"));
+        mariaDb.heartbeatWriter().setInterval(SharedTestCluster.HEARTBEAT_INTERVAL);
         mariaDb.primary()
                 .execute(
                         "create database shop",

@@ -7,6 +7,9 @@ import java.time.Duration;
  * replication or killing the process, and return when the fault is in effect. Undo the faults with {@link #repairReplica(int)}.
  */
 public final class MariaDbCluster extends DatabaseCluster<MariaDbTestServer> {
+    /** Frequent heartbeats cost CPU, and only serve to measure the lag of a replica precisely. */
+    private static final Duration HEARTBEAT_WITHOUT_REPLICAS = Duration.ofMillis(200);
+
     /** The account that replicas use to connect to their replication source. */
     final DatabaseAccount replicator = DatabaseAccount.withRandomPassword("replicator");
 
@@ -25,6 +28,9 @@ public final class MariaDbCluster extends DatabaseCluster<MariaDbTestServer> {
         }
         currentPrimary = primary();
         heartbeat = new PrimaryHeartbeatWriter(currentPrimary);
+        if (config.replicas() == 0) {
+            heartbeat.setInterval(HEARTBEAT_WITHOUT_REPLICAS);
+        }
     }
 
     /**

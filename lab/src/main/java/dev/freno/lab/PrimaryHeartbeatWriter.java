@@ -58,7 +58,7 @@ public final class PrimaryHeartbeatWriter implements AutoCloseable {
         thread.start();
     }
 
-    /** Sets the interval between heartbeat writes. The initial interval is 10 ms. */
+    /** Sets the interval between heartbeat writes. A cluster with replicas begins with 10 ms. */
     public void setInterval(Duration interval) {
         intervalNanos = interval.toNanos();
     }

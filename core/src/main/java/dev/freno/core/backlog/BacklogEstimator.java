@@ -144,7 +144,7 @@ public final class BacklogEstimator {
         boolean mustWait = isOverdue || (now < drainUntil && queue > 0);
         double busyFor = unapplied.isEmpty() ? 0 : now - Math.max(progressAt, unapplied.element().countedAt);
         boolean isStalled = Math.min(busyFor - usualDelay.seconds(), now - position.reachedAt)
-                > longestStep() + UsualDelay.RESOLUTION;
+                > Math.min(longestStep(), threshold) + UsualDelay.RESOLUTION;
         return new Backlog(
                 host,
                 unappliedBytes,

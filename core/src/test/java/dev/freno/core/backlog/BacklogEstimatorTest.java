@@ -151,6 +151,18 @@ class BacklogEstimatorTest {
     }
 
     @Test
+    void stallIsReportedAlsoIfThePrimaryWritesRarely() {
+        for (now = 0; now < 180; now += 60) {
+            estimator.recordWrite(1e3, now);
+            estimator.recordProgress(now, now + 0.05);
+        }
+        estimator.recordProgress(now - 0.05, now);
+        estimator.recordWrite(1e3, now);
+
+        assertThat(estimator.estimate(now + 12).stalledFor()).isEqualTo(12);
+    }
+
+    @Test
     void jitterOfARareHeartbeatDoesNotMakeTheNextBeatOverdue() {
         // A reading that was 3 ms younger counted as a step, so half a second without a step held the jobs.
         for (int step = 1; step <= 1000; step++) {

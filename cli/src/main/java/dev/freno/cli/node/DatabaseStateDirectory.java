@@ -3,9 +3,11 @@ package dev.freno.cli.node;
 import dev.freno.cli.command.ConfigFileSupport;
 import dev.freno.cli.watch.SeededStore;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.net.AtomicFiles;
 import dev.freno.server.sources.replication.KnownClusterFile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -30,18 +32,18 @@ import org.jspecify.annotations.Nullable;
 record DatabaseStateDirectory(@Nullable Path path, @Nullable FileChannel lock, String description)
         implements AutoCloseable {
     private static final String LOCK = "lock";
+    private static final String PARENT = "databases";
 
     /** @throws IOException if the node would have to start without the rules and servers that it has saved */
     static DatabaseStateDirectory open(SeededStore store, int port, Map<String, String> environment)
             throws IOException {
-        // Root uses its home directory, too, because /var/lib/freno belongs to the user of the installed service.
-        Path state = ConfigFileSupport.stateDirectory(environment, "");
+        Path state = findStateDirectory(environment);
         if (state == null) {
             return none("HOME is not set");
         }
         String name = AtomicFiles.toFileName(store.storeKey() + "/"
                 + store.seeds().stream().map(InstanceKey::toString).sorted().collect(Collectors.joining(",")));
-        Path parent = state.resolve("databases");
+        Path parent = state.resolve(PARENT);
         Path usual = parent.resolve(name);
         // A second node for the same database, on another port, has rules of its own, whichever node starts first.
         Path ofPort = parent.resolve(name + "-port-" + port);
@@ -70,6 +72,23 @@ record DatabaseStateDirectory(@Nullable Path path, @Nullable FileChannel lock, S
         }
         throw new IOException("another freno serves this database on port " + port
                 + ". Stop it first, or name another port with --http-port");
+    }
+
+    /** Root uses its home directory, too, because /var/lib/freno belongs to the user of the installed service. */
+    private static @Nullable Path findStateDirectory(Map<String, String> environment) {
+        return ConfigFileSupport.stateDirectory(environment, "");
+    }
+
+    /** Returns this user's directories whose names begin with the store's name, whatever their address and port. */
+    static List<Path> listDirectoriesOf(StoreKey store, Map<String, String> environment) {
+        Path state = findStateDirectory(environment);
+        String nameAndHash = AtomicFiles.toFileName(store + "/");
+        String prefix = nameAndHash.substring(0, nameAndHash.lastIndexOf('-'));
+        File[] found =
+                state == null ? null : state.resolve(PARENT).toFile().listFiles((_, name) -> name.startsWith(prefix));
+        return found == null
+                ? List.of()
+                : Stream.of(found).map(File::toPath).sorted().toList();
     }
 
     /** Locks a directory, and writes the node's port to the lock file. Returns null if another process has the lock. */

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -210,6 +211,13 @@ public final class ServeCommand extends FrenoCommand {
                                                 + programName() + " serve --database URL' needs none"
                                         : "add them to " + read.getLast()));
             }
+            RulesLeftBehind.findWarnings(
+                            configuration.stores(),
+                            System.getenv(),
+                            Instant.now().toEpochMilli())
+                    .stream()
+                    .flatMap(String::lines)
+                    .forEach(line.getErr()::println);
             ConfigReloader.WatchedFiles files = new ConfigReloader.WatchedFiles(
                     sources.files(), () -> ConfigFileSupport.load(sources, configOverrides()));
             return new NodeDaemon(configuration, files, stack).run(line.getErr());

@@ -48,10 +48,14 @@ public final class StandaloneGroup implements Group {
             String name, @Nullable Path directory, GroupListener listener, TimeSource moments)
             throws GroupStartException {
         StandaloneGroup group =
-                new StandaloneGroup(name, directory == null ? null : directory.resolve("rules"), listener, moments);
+                new StandaloneGroup(name, directory == null ? null : rulesFileIn(directory), listener, moments);
         listener.leadershipChanged(true);
         group.expiry.runPeriodicallyAfterDelay(EXPIRY_INTERVAL, group::dropExpiredRules);
         return group;
+    }
+
+    public static Path rulesFileIn(Path directory) {
+        return directory.resolve("rules");
     }
 
     private static Rules readRules(@Nullable Path file) throws GroupStartException {

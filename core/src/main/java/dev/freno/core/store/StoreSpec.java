@@ -21,9 +21,14 @@ public record StoreSpec(
      * @param recovery the condition for allowing writes again after a refusal; null allows them at once
      * @param fallback whether this store answers checks for unconfigured store names of its type
      * @param turns whether the store gives turns, and to which plain checks
+     * @param foresightWarning why the configured {@code Foresight} cannot work, with the remedy; otherwise null
      */
     public record CheckPolicy(
-            List<StoreKey> required, @Nullable RecoveryPeriod recovery, boolean fallback, TurnSettings turns) {
+            List<StoreKey> required,
+            @Nullable RecoveryPeriod recovery,
+            boolean fallback,
+            TurnSettings turns,
+            @Nullable String foresightWarning) {
         /**
          * The default policy: the store depends on no other store, has no recovery period, and is not a fallback for
          * unconfigured store names.
@@ -32,6 +37,11 @@ public record StoreSpec(
 
         public CheckPolicy {
             required = List.copyOf(required);
+        }
+
+        public CheckPolicy(
+                List<StoreKey> required, @Nullable RecoveryPeriod recovery, boolean fallback, TurnSettings turns) {
+            this(required, recovery, fallback, turns, null);
         }
 
         /** Creates a policy with the default settings for turns. */

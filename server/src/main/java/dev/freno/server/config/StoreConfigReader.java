@@ -233,7 +233,10 @@ final class StoreConfigReader {
                 .filter(other -> !other.isEmpty())
                 .map(other -> new StoreKey(kind.type(), other))
                 .toList();
-        StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(others, recovery, isFallback, turns);
+        Map<String, ConfigSection> sections = new HashMap<>(metrics);
+        sections.putAll(httpMetrics);
+        String foresightWarning = new ForesightCheck(store, sections, specs).reportWarnings();
+        StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(others, recovery, isFallback, turns, foresightWarning);
         StoreSpec spec = new StoreSpec(new StoreKey(kind.type(), name), specs, ignore, joinGraceNanos, policy);
         return new StoreConfig(spec, settings, probe, source, ignored, httpCheck, signals, features);
     }
@@ -341,12 +344,6 @@ final class StoreConfigReader {
             String name, ConfigSection metric, ProbeSettings probe, MetricDefaults defaults, boolean isFirst) {
         boolean isAge = defaults.measure() == MetricUnitKind.AGE;
         boolean foresight = metric.readBoolean("Foresight");
-        if (foresight && !isAge && metric.hasOwnValue("Foresight")) {
-            metric.reportWarning(
-                    "Foresight",
-                    "has no effect on " + name + ": freno can predict only a metric that is an age,"
-                            + " such as the lag");
-        }
         double threshold = readThreshold(metric, defaults, isFirst);
         if (isAge && threshold < MIN_REACHABLE_LAG_SECONDS && metric.hasOwnOrInheritedValue("ThrottleThreshold")) {
             metric.reportWarning(

@@ -368,4 +368,34 @@ class ConfigProblemsTest {
                 .getFirst();
         assertThat(problem).doesNotContain("\n").hasSizeLessThan(2 * ConfigReadContext.MAX_LENGTH);
     }
+
+    /** Regression: the warning named no remedy, and was missing on PostgreSQL and for a cluster that inherits the key. */
+    @Test
+    void foresightWithAHeartbeatQueryWarnsOfEachMissingKey() {
+        String heartbeat = "\"Foresight\":true,\"MetricQuery\":\"select age from heartbeat\"";
+        String isAge = "\"MetricIsAge\": true";
+        String ask = "\"Ask\": \"replicas\"";
+
+        assertThat(warningsOfInheritingCluster(heartbeat))
+                .singleElement()
+                .asString()
+                .contains(CLUSTER, isAge, ask);
+        assertThat(warningsOfInheritingCluster(heartbeat + "," + isAge))
+                .singleElement()
+                .asString()
+                .contains(ask);
+        assertThat(warningsOfInheritingCluster(heartbeat + "," + isAge + "," + ask))
+                .isEmpty();
+        assertThat(warningsOfPostgres(
+                        heartbeat + ",\"ThrottleThreshold\":1,\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}"))
+                .singleElement()
+                .asString()
+                .contains(isAge)
+                .doesNotContain(ask);
+    }
+
+    private List<String> warningsOfInheritingCluster(String defaults) {
+        return fixture.warningMessages(fixture.load(ConfigFixture.configWithMySql("{" + defaults
+                + ",\"ThrottleThreshold\":1,\"Clusters\":{\"c\":{\"StaticHostsSettings\":{\"Hosts\":[\"h\"]}}}}")));
+    }
 }

@@ -109,7 +109,7 @@ public final class StoreJsonRenderer {
                                                 : null;
         KnownProblem cause = verdict.isAllowed() ? null : report.causeOf(decisive);
         String hint = cause == null
-                ? joinHints(activity.advice(), findWarning(report, now))
+                ? joinHints(activity.advice(), state.spec().policy().foresightWarning(), findWarning(report, now))
                 : RefusalCauseAndRemedy.of(cause)
                         .adaptToStore(report, decisive, cause)
                         .remedyAsPlainText()
@@ -250,8 +250,9 @@ public final class StoreJsonRenderer {
         return Math.round(20 * (load <= 1 ? load : 1 + Math.log(load)));
     }
 
-    private static @Nullable String joinHints(@Nullable String first, @Nullable String second) {
-        return first == null ? second : second == null ? first : first + ". Also, " + second;
+    private static @Nullable String joinHints(@Nullable String... hints) {
+        List<String> present = Arrays.stream(hints).filter(Objects::nonNull).toList();
+        return present.isEmpty() ? null : String.join(". Also, ", present);
     }
 
     private static HostStatusRow toHostDisplayRow(

@@ -14,6 +14,7 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
+import dev.freno.core.store.TurnSettings;
 import dev.freno.core.time.Moment;
 import dev.freno.server.OpenApiDocument;
 import dev.freno.server.net.JsonFields;
@@ -277,5 +278,20 @@ class StoreViewTest {
         assertThat(shown.getString("Reason")).isEqualTo("SHARE_DOMAIN");
         assertThat(shown.getString("Failure")).isEqualTo("another group of the share domain reports it as unhealthy");
         assertThat(shown.getString("Host")).isEmpty();
+    }
+
+    @Test
+    void hintRepeatsTheConfigurationsWarningAboutForesight() {
+        var policy = new StoreSpec.CheckPolicy(List.of(), null, false, TurnSettings.DEFAULT, "set MetricIsAge");
+        LiveStore store = new LiveStore(new StoreSpec(
+                new StoreKey("mysql", "main"),
+                List.of(new MetricSpec("lag", 1, 1_000_000)),
+                HostIgnoreRules.NONE,
+                0,
+                policy));
+
+        assertThat(shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)))
+                        .getString("Hint"))
+                .isEqualTo("set MetricIsAge");
     }
 }

@@ -77,9 +77,7 @@ final class DatabaseConnectionCheck {
         if (errors.isEmpty()) {
             out.println(name + ": " + hosts + (hosts == 1 ? " server answers" : " servers answer"));
         }
-        if (store.unlistedReplicasWarning() != null) {
-            out.println("warning: " + name + ": " + store.unlistedReplicasWarning());
-        }
+        store.replicaWarnings().forEach(warning -> out.println("warning: " + name + ": " + warning));
         return errors.isEmpty();
     }
 

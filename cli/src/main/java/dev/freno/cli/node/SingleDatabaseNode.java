@@ -130,8 +130,7 @@ public record SingleDatabaseNode(
         // machine.
         boolean awaitsStandbys =
                 store.storeKey().type().equals("postgresql") && names.isEmpty() && !isComplete && warnings.isEmpty();
-        Stream<String> unwatched =
-                Stream.ofNullable(report.unlistedReplicasWarning()).map(text -> "Warning: " + text);
+        Stream<String> unwatched = report.replicaWarnings().stream().map(text -> "Warning: " + text);
         return new WatchStatus(
                 store.describeReplicas(names, isComplete),
                 Stream.concat(warnings.stream(), unwatched).toList(),

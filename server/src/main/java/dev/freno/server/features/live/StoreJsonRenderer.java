@@ -319,11 +319,7 @@ public final class StoreJsonRenderer {
                                 && failure.kind() == ProbeFailureKind.CONNECT)) {
             return inventory.warning();
         }
-        return readings.stream()
-                .filter(reading -> reading instanceof MetricReading.Value value && value.mayJump())
-                .map(reading -> "its lag is what " + ((MetricReading.Value) reading).note())
-                .findFirst()
-                .orElse(report.unlistedReplicasWarning());
+        return joinHints(report.replicaWarnings().toArray(String[]::new));
     }
 
     /** Describes a probe failure as a phrase that follows the host's name, such as "cannot be reached". */

@@ -223,9 +223,11 @@ public final class ReplicaLagCalculator {
                                         + " that lacks transactions which this replica has received from there");
             }
             if (applied == null || !applied.isComparableWith(clock.newestPosition())) {
+                String advice = clock.newestPosition().adviseOnComparison();
                 return replica.failedReading(
                         ProbeFailureKind.PRIMARY_UNKNOWN,
-                        "its position cannot be compared with that of its primary " + primary);
+                        "its position cannot be compared with that of its primary " + primary
+                                + (advice == null ? "" : "; " + advice));
             }
             if (sharesGtidDomainWithOtherPrimary(primary, clock, replica.primaries())) {
                 return replica.failedReading(

@@ -35,6 +35,11 @@ record BinlogCoordinates(String server, String file, long offset) implements Rep
                 && fileBaseName().equals(log.fileBaseName());
     }
 
+    @Override
+    public String adviseOnComparison() {
+        return "a replica behind a relay needs GTIDs (gtid_mode=ON on all servers)";
+    }
+
     private String fileBaseName() {
         return file.substring(0, file.lastIndexOf('.') + 1);
     }

@@ -116,10 +116,11 @@ public final class HostFailureTracker {
         if (value.mayJump()) {
             if (selfReported.isEmpty()) {
                 LOG.warn(
-                        "the lag of {} is what {}; that can be 0 on a slow or dead link, see \"When the primary cannot be"
-                                + " asked\" in the documentation",
+                        "the lag of {} is what {}. So jobs are not paced for {}, and its lag can be 0 on a slow or dead link:"
+                                + " see \"When the primary cannot be asked\" in the documentation",
                         store,
-                        value.note());
+                        value.note(),
+                        replica.host());
             }
             selfReported.add(replica);
         } else if (selfReported.remove(replica) && selfReported.isEmpty()) {

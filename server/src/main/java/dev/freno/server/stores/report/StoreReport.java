@@ -9,6 +9,7 @@ import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.MetricAggregator;
 import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
@@ -20,10 +21,12 @@ import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.topology.TopologyDiagnosis;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -273,5 +276,31 @@ public record StoreReport(
                         .anyMatch(metric -> metric.isStandbyLag()
                                 && metric.name().equals(LogicalSlots.METRIC)
                                 && hostReading(metric, host) != null);
+    }
+
+    /**
+     * Returns a warning about the replicas that report their own lag, such as {@code Seconds_Behind_Source}; null if
+     * there are none. Such a lag does not show which writes a replica has applied, so turns and backlogs leave it out.
+     */
+    private @Nullable String unpacedReplicasWarning() {
+        Map<InstanceKey, ReadingExplanation> reasons = new LinkedHashMap<>();
+        for (HostReading host : hosts.stream().flatMap(List::stream).toList()) {
+            boolean counts = host.status() == HostStatus.COUNTED || host.status() == HostStatus.JOINING;
+            if (counts && host.reading() instanceof MetricReading.Value lag && lag.mayJump() && lag.note() != null) {
+                reasons.putIfAbsent(host.host(), lag.note());
+            }
+        }
+        String others = reasons.size() > 1 ? " (and " + (reasons.size() - 1) + " more)" : "";
+        return reasons.entrySet().stream()
+                .findFirst()
+                .map(first -> "jobs are not paced for " + first.getKey() + others
+                        + ", and wait only once its lag has passed the threshold. That lag is what " + first.getValue())
+                .orElse(null);
+    }
+
+    /** Returns the warnings about replicas that the store does not pace jobs for, or does not watch at all. */
+    public List<String> replicaWarnings() {
+        return Stream.concat(Stream.ofNullable(unpacedReplicasWarning()), Stream.ofNullable(unlistedReplicasWarning))
+                .toList();
     }
 }

@@ -47,6 +47,7 @@ class StoreHintTest {
         assertThat(hint(
                         new MetricReading.Value(0, 0, true, ReadingExplanation.of("the replica itself says: why")),
                         null))
-                .isEqualTo("its lag is what the replica itself says: why");
+                .startsWith("jobs are not paced for replica1:3306,")
+                .endsWith("That lag is what the replica itself says: why");
     }
 }

@@ -137,7 +137,9 @@ class MySqlPositionIT {
             grant(pair.replica);
             try (ProbedStore store = probing(pair, last)) {
                 store.awaitFailure(key(last), ProbeFailureKind.PRIMARY_UNKNOWN);
-                assertThat(store.readings(key(last))).noneMatch(Value.class::isInstance);
+                assertThat(store.readings(key(last)))
+                        .noneMatch(Value.class::isInstance)
+                        .anyMatch(reading -> reading.toString().contains("gtid_mode=ON"));
             }
         }
     }

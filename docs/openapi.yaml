@@ -546,6 +546,10 @@ paths:
                 properties:
                   From: {type: string, format: date-time}
                   To: {type: string, format: date-time}
+                  KnownFrom:
+                    type: string
+                    format: date-time
+                    description: The start of the recorded history within the time range; `To` if nothing is recorded
                   Held:
                     type: array
                     items:

@@ -252,6 +252,7 @@ class DocumentedOutputTest {
         var history = new ThrottledAppsHistoryResponse(
                 today(0, 30, 0).toString(),
                 "",
+                today(0, 30, 0).toString(),
                 List.of(),
                 List.of(
                         waitOfArchiver("turns, paced by a replica", 50, today(4, 0, 0), today(6, 10, 0)),

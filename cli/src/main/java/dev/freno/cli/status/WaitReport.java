@@ -111,7 +111,8 @@ final class WaitReport {
 
     void printCauses(PrintWriter out) {
         int columns = WindowSize.currentColumns();
-        String since = " since " + DisplayFormat.localizeTimestamps(response.from());
+        String knownFrom = response.knownFrom().isEmpty() ? response.from() : response.knownFrom();
+        String since = " since " + DisplayFormat.localizeTimestamps(knownFrom);
         if (waitsByApp.isEmpty()) {
             WordWrap.wrap(
                             "No wait" + (selectedApp == null ? "" : " of " + selectedApp) + " is recorded" + since
@@ -138,6 +139,10 @@ final class WaitReport {
                     wait.text()));
             table.printWithin(columns, out);
             separator = System.lineSeparator();
+        }
+        if (!knownFrom.equals(response.from())) {
+            out.println("Nothing is known before " + DisplayFormat.localizeTimestamps(knownFrom)
+                    + ", when freno's records begin.");
         }
     }
 

@@ -96,4 +96,15 @@ class HistoryCommandsTest {
             assertThat(outcome.err()).contains("cannot suggest a threshold");
         }
     }
+
+    /** Regression: after a restart without a stored history, the command reported twelve hours without a wait. */
+    @Test
+    void statusNamesTheTimeFromWhichWaitsAreKnown() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/history/apps", """
+                {"From": "2026-01-15T12:00:00Z", "KnownFrom": "2026-02-15T12:00:00Z"}""")) {
+            assertThat(CommandNode.runWithoutServer("status", "--since", "12h", "--server", node.url())
+                            .out())
+                    .contains("No wait is recorded since 2026-02", "Nothing is known before 2026-02");
+        }
+    }
 }

@@ -8,11 +8,17 @@ import java.util.List;
 /**
  * The response of {@code /history/apps}: each app that had to wait for a store between two ISO 8601 times.
  *
+ * @param knownFrom the start of the recorded history within the range; empty from a node before 1.8
  * @param apps one item for each pair of app and store, the longest total wait first
  * @param waits the time for each cause, including the waits for turns, the longest first; empty from a node before 1.6
  */
 public record ThrottledAppsHistoryResponse(
-        String from, String to, List<ThrottledAppEntry> apps, List<AppWait> waits, List<MissingTimeRange> missing)
+        String from,
+        String to,
+        String knownFrom,
+        List<ThrottledAppEntry> apps,
+        List<AppWait> waits,
+        List<MissingTimeRange> missing)
         implements JsonWritable {
     /** How long one app was refused permission to write to one store. The store is named as {@code type/name}. */
     public record ThrottledAppEntry(String app, String store, AppThrottledTime time) implements JsonWritable {
@@ -31,6 +37,7 @@ public record ThrottledAppsHistoryResponse(
         return new ThrottledAppsHistoryResponse(
                 json.getString("From"),
                 json.getString("To"),
+                json.getString("KnownFrom"),
                 json.mapObjectArray("Held", ThrottledAppEntry::fromJson),
                 json.mapObjectArray("Waits", AppWait::fromJson),
                 MissingTimeRange.listFromJson(json));
@@ -38,7 +45,11 @@ public record ThrottledAppsHistoryResponse(
 
     @Override
     public void write(JsonWriter json) {
-        json.put("From", from).put("To", to).putRecords("Held", apps).putRecords("Waits", waits);
+        json.put("From", from)
+                .put("To", to)
+                .put("KnownFrom", knownFrom)
+                .putRecords("Held", apps)
+                .putRecords("Waits", waits);
         MissingTimeRange.writeJsonArray(json, missing);
     }
 }

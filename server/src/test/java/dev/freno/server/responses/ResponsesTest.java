@@ -110,7 +110,8 @@ class ResponsesTest {
     @Test
     void historyResponsesRoundTrip() {
         assertRoundTrip(ThrottledAppsHistoryResponse::fromJson, """
-            {"From":"2026-01-02T03:00:00Z","To":"2026-01-02T04:00:00Z","Held":[{"App":"a","Store":"mysql/main1",
+            {"From":"2026-01-02T03:00:00Z","To":"2026-01-02T04:00:00Z","KnownFrom":"2026-01-02T03:30:00Z",
+            "Held":[{"App":"a","Store":"mysql/main1",
             "HeldMillis":9,"LongestMillis":8,"Hosts":["db1:3306"],"Cause":"by db1"}],"Waits":[{"App":"a",
             "Store":"mysql/main1","Cause":"LAG","Text":"lag of db1","Millis":9,"Worst":1.5,"First":1,"Last":2}],%s}""".formatted(MISSING));
         assertRoundTrip(ThresholdSimulationResponse::fromJson, """

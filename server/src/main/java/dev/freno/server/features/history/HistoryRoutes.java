@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -115,7 +116,8 @@ public final class HistoryRoutes {
                 call, requestPath(call), call.queryParameterOfAnyLength("store"), app, APP_POINTS, groupQuery -> {
                     Map<String, ThrottledTimeAccumulator> tallies = new TreeMap<>();
                     if (!asCsv) {
-                        sumThrottledTimeOfAllStores(groupQuery, DistributedHistoryQuery.BATCH_STEPS_ONE_STORE, tallies);
+                        sumThrottledTimeOfAllStores(
+                                groupQuery, DistributedHistoryQuery.BATCH_STEPS_ONE_STORE, tallies, _ -> {});
                     }
                     return groupQuery.fetchMergedHistory(merged -> {
                         HistoryRenderer renderer = new HistoryRenderer(merged, groupQuery.toMillis());
@@ -135,7 +137,8 @@ public final class HistoryRoutes {
         return call.pathParameter("storeType") + "/" + call.pathParameter("storeName");
     }
 
-    @Nullable LiveStore findStore(RouteRequest call) {
+    @Nullable
+    LiveStore findStore(RouteRequest call) {
         return node.stores().findStore(call.pathParameter("storeType"), call.pathParameter("storeName"));
     }
 
@@ -250,13 +253,19 @@ public final class HistoryRoutes {
     /**
      * Scans the history of all stores that match the query, to sum up for each store how long each app was throttled.
      * Returns the time ranges for which data is missing.
+     *
+     * @param recordedRanges receives the time ranges that any node has recorded
      */
     List<HistoryMerger.HistoryGap> sumThrottledTimeOfAllStores(
-            DistributedHistoryQuery groupQuery, int batchSteps, Map<String, ThrottledTimeAccumulator> tallies)
+            DistributedHistoryQuery groupQuery,
+            int batchSteps,
+            Map<String, ThrottledTimeAccumulator> tallies,
+            Consumer<TimeRanges.TimeRange> recordedRanges)
             throws RequestRejectedException {
         Map<String, LiveStore> stores = new HashMap<>();
         node.stores().allStores().forEach(store -> stores.put(store.key().toString(), store));
         return groupQuery.scanInBatches(batchSteps, segment -> {
+            segment.uptimeRanges().all().forEach(recordedRanges);
             segment.seriesByStore()
                     .keySet()
                     .forEach(name -> tallies.computeIfAbsent(

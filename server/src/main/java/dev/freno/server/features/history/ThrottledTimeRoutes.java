@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAccumulator;
 
 /**
  * HTTP routes that report how long apps were throttled, and how long they would have been throttled with another
@@ -46,8 +47,12 @@ public final class ThrottledTimeRoutes {
         String selected = Objects.requireNonNullElse(call.queryParameter("app"), AppName.ALL);
         return history.answerHistoryQuery(call, HistoryRoutes.requestPath(call), null, null, 1, groupQuery -> {
             Map<String, ThrottledTimeAccumulator> tallies = new TreeMap<>();
+            LongAccumulator firstRecordMillis = new LongAccumulator(Math::min, groupQuery.toMillis());
             List<HistoryMerger.HistoryGap> gaps = history.sumThrottledTimeOfAllStores(
-                    groupQuery, DistributedHistoryQuery.BATCH_STEPS_ALL_STORES, tallies);
+                    groupQuery,
+                    DistributedHistoryQuery.BATCH_STEPS_ALL_STORES,
+                    tallies,
+                    recorded -> firstRecordMillis.accumulate(recorded.from()));
             return routes.runOnHistoryQueryThread(() -> {
                 List<ThrottledAppEntry> apps = new ArrayList<>();
                 tallies.forEach((store, tally) -> tally.throttledApps()
@@ -63,6 +68,7 @@ public final class ThrottledTimeRoutes {
                 return HttpAnswer.json(new ThrottledAppsHistoryResponse(
                         formatTime(groupQuery.fromMillis()),
                         formatTime(groupQuery.toMillis()),
+                        formatTime(Math.max(groupQuery.fromMillis(), firstRecordMillis.get())),
                         apps,
                         waits,
                         HistoryRoutes.toMissingTimeRanges(gaps)));

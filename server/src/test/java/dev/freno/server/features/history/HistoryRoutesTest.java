@@ -207,4 +207,10 @@ class HistoryRoutesTest {
                     .isLessThan(2 * 144);
         }
     }
+
+    @Test
+    void waitsAreKnownOnlyFromTheStartOfTheNode() throws IOException {
+        assertThat(node.get("/history/apps?from=-1h").body())
+                .contains("\"From\":\"2026-01-02T02:04", "\"KnownFrom\":\"2026-01-02T03:04");
+    }
 }

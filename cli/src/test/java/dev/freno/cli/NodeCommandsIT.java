@@ -183,8 +183,8 @@ class NodeCommandsIT {
                 check -a job                         | Missing required option: '--store=STORE'
                 wait -a job -s main1 --for 10        | '10' is no time
                 throttle job --ratio 7               | '7' is not a ratio
-                exempt job --for 25h                 | '1500' is not a time for an exemption: minutes from 1 to 1440
-                exempt job --for 0                   | '0' is not a time for an exemption
+                exempt job --for 25h                 | --for must be between 1m and 24h
+                exempt job --for 0                   | --for must be between 1m and 24h
                 throttle job --for soon              | 'soon' is no time
                 throttle freno                       | 'freno' is an internal app
                 check -a job -s main1 --server moon  | 'moon' is no address

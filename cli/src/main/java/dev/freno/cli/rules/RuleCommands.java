@@ -3,6 +3,7 @@ package dev.freno.cli.rules;
 import dev.freno.cli.request.NodeCommand.SingleRequestCommand;
 import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.terminal.DisplayFormat;
+import dev.freno.core.rules.Exemption;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.StatusResponse;
 import java.io.PrintWriter;
@@ -198,6 +199,11 @@ public final class RuleCommands {
 
         @Override
         protected NodeRequest buildRequest() {
+            if (duration != null
+                    && (duration.isZero() || duration.compareTo(Duration.ofMinutes(Exemption.MAX_MINUTES)) > 0)) {
+                throw new ParameterException(
+                        spec.commandLine(), "--for must be between 1m and 24h. Renew the exemption if you need longer");
+            }
             return buildRuleRequest("POST", "/exempt-app", duration);
         }
     }

@@ -2,8 +2,10 @@ package dev.freno.server.features.live;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.rules.AppName;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
+import dev.freno.core.store.TurnSettings;
 import dev.freno.server.counters.WaitCause;
 import dev.freno.server.responses.AppAtWork;
 import java.time.Duration;
@@ -13,8 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that jobs with plain checks drive a store's lag far above its threshold, which {@code Foresight} would
- * prevent. Such jobs overshoot again after each refusal, unlike a replica that has stopped once. Not thread-safe.
+ * Detects that jobs with plain checks drive a store's lag far above its threshold, which {@code Foresight} or
+ * {@code TurnApps} would prevent. Such jobs overshoot again after each refusal, unlike a replica that has stopped once.
+ * Not thread-safe.
  */
 final class OvershootDetector {
     /** The lag that counts as an overshoot, as a multiple of the threshold. */
@@ -43,7 +46,7 @@ final class OvershootDetector {
             suspectedApp = apps.get().stream()
                     .filter(OvershootDetector::writesWithoutTurns)
                     .map(AppAtWork::app)
-                    .min(Comparator.naturalOrder())
+                    .min(Comparator.comparing(OvershootDetector::isGhOst).thenComparing(Comparator.naturalOrder()))
                     .orElse(null);
         }
         if (isAboveThreshold && suspectedApp != null && finding.valueRatio() >= OVERSHOOT_RATIO) {
@@ -60,15 +63,35 @@ final class OvershootDetector {
     }
 
     /** Returns advice without a final full stop after two recent overshoots, and otherwise null. */
-    @Nullable String findAdvice(StoreSpec store, long nowNanos) {
-        if (previous == null
-                || latest == null
-                || nowNanos - previous.atNanos() > REMEMBERED_NANOS
-                || store.metrics().stream().anyMatch(MetricSpec::foresight)) {
+    @Nullable
+    String findAdvice(StoreSpec store, long nowNanos) {
+        if (previous == null || latest == null || nowNanos - previous.atNanos() > REMEMBERED_NANOS) {
             return null;
         }
-        return "its lag has repeatedly passed twice the threshold while " + latest.app()
-                + " sent plain checks. Set \"Foresight\": true for the store, or leave out --no-foresight,"
-                + " so that freno paces such jobs by the replicas' backlog";
+        String remedy = findRemedy(store, latest.app());
+        return remedy == null
+                ? null
+                : "its lag has repeatedly passed twice the threshold while " + latest.app() + " sent plain checks. "
+                        + remedy;
+    }
+
+    private static @Nullable String findRemedy(StoreSpec store, String app) {
+        if (store.metrics().stream().noneMatch(MetricSpec::foresight)) {
+            return "Set \"Foresight\": true for the store, or leave out --no-foresight,"
+                    + " so that freno paces such jobs by the replicas' backlog";
+        }
+        TurnSettings turns = store.policy().turns();
+        if (isGhOst(app)
+                || turns.mode() == TurnSettings.Mode.OFF
+                || AppName.selfAndAncestors(app).stream().anyMatch(turns.apps()::contains)) {
+            return null;
+        }
+        return "If that app checks once before each chunk, and can wait 10 s for an answer, add \""
+                + AppName.withoutJobId(app) + "\" to the store's TurnApps in a configuration file. Do not add gh-ost";
+    }
+
+    /** gh-ost keeps writing while its check is delayed, so {@code TurnApps} would make its lag worse. */
+    private static boolean isGhOst(String app) {
+        return AppName.normalize(app).matches(".*gh[-_]?ost.*");
     }
 }

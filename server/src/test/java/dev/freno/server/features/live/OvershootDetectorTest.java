@@ -9,9 +9,11 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
+import dev.freno.core.store.TurnSettings;
 import dev.freno.server.responses.AppAtWork;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class OvershootDetectorTest {
@@ -57,5 +59,19 @@ class OvershootDetectorTest {
         recordLags(new AppAtWork("gh-ost", "mysql/main1", 0, null, "PAUSE", "a pause", 0, 0), 0, 3, 0, 3);
 
         assertThat(detector.findAdvice(store(false), 0)).isNull();
+    }
+
+    /** Regression: many workers with plain checks overshot despite Foresight, and no report named the remedy. */
+    @Test
+    void overshootDespiteForesightGetsTheAdviceOfTurnAppsUntilItIsFollowed() {
+        recordLags(new AppAtWork("archiver", "mysql/main1", 0, null, "BACKLOG", "", 0, 0), 0, 4, 0, 3);
+        StoreSpec store = store(true);
+        var followed = new StoreSpec.CheckPolicy(
+                List.of(), null, false, new TurnSettings(TurnSettings.Mode.ON, Set.of("archiver")));
+
+        assertThat(detector.findAdvice(store, 0)).contains("add \"archiver\" to the store's TurnApps");
+        assertThat(detector.findAdvice(
+                        new StoreSpec(store.key(), store.metrics(), HostIgnoreRules.NONE, 0, followed), 0))
+                .isNull();
     }
 }

@@ -293,6 +293,7 @@ class ServeDatabaseIT {
                 lab.primary().execute("insert into t values (1)");
                 awaitAnswer("/check/job/" + store, "{\"StatusCode\":429,", "\"Host\":\"standby.");
                 awaitAnswer(ofFile, store, "{\"StatusCode\":429,", "\"Host\":\"standby.");
+                awaitAnswer("/explain/job/" + store, "pg_is_wal_replay_paused()", "conflicting query");
 
                 lab.standby(0).stop();
                 awaitAnswer("/explain/job/" + store, "holds jobs until it is back or skipped");

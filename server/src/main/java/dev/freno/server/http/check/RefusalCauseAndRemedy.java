@@ -8,6 +8,7 @@ import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreSpec;
 import dev.freno.server.sources.HostControls;
 import dev.freno.server.stores.report.StoreReport;
 import dev.freno.server.topology.ReplicationSituation;
@@ -44,6 +45,13 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             "An operator has paused all apps.",
             "`freno throttled` shows the pause, who set it, and why. `freno unpause` with the same store ends the pause.");
 
+    /** The primary reports only how far a standby is behind, so freno often cannot see which cause applies. */
+    private static final RefusalCauseAndRemedy STANDBY_LAGS = new RefusalCauseAndRemedy(
+            "A PostgreSQL standby lags.",
+            "If the standby does not catch up, its replay is usually paused, or waits for a conflicting query. On the"
+                    + " standby, run `select pg_is_wal_replay_paused()`, and look for a long transaction in"
+                    + " `pg_stat_activity`. If jobs can do without that standby, leave it out with `freno skip-host`.");
+
     /**
      * Returns the advice for a refused check, or null if the check was allowed.
      *
@@ -64,9 +72,24 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
         }
         MetricCheckResult finding = VerdictFormatter.mostRelevantMetricResult(measured);
         KnownProblem cause = store == null ? null : store.causeOf(finding);
+        if (cause == null && store != null && isLaggingStandby(store, finding)) {
+            return STANDBY_LAGS;
+        }
         RefusalCauseAndRemedy usual =
                 cause != null ? of(cause) : finding.failure() != null ? of(finding.failure()) : of(verdict.reason());
         return store == null ? usual : usual.adaptToStore(store, finding, cause);
+    }
+
+    private static boolean isLaggingStandby(StoreReport store, MetricCheckResult finding) {
+        StoreSpec spec = store.state().spec();
+        InstanceKey host = finding.host();
+        return finding.reason() == CheckReason.THRESHOLD_EXCEEDED
+                && spec.key().type().equals("postgresql")
+                && host != null
+                && (host.port() != InstanceKey.NO_PORT || host.host().startsWith("standby."))
+                && spec.metrics().stream()
+                        .anyMatch(metric ->
+                                metric.isTimeLagMetric() && metric.name().equals(finding.metric()));
     }
 
     /** Rewrites the remedy so that it can be followed in the way in which the store was configured. */

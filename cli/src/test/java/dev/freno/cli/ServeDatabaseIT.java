@@ -294,6 +294,9 @@ class ServeDatabaseIT {
                 awaitAnswer("/check/job/" + store, "{\"StatusCode\":429,", "\"Host\":\"standby.");
                 awaitAnswer(ofFile, store, "{\"StatusCode\":429,", "\"Host\":\"standby.");
                 awaitAnswer("/explain/job/" + store, "pg_is_wal_replay_paused()", "conflicting query");
+                awaitAnswer("/explain/job/" + store, "lag is in the metric standbys");
+                assertThat(awaitAnswer("/now", "THRESHOLD_EXCEEDED"))
+                        .containsOnlyOnce("\"Name\":\"" + lab.primary().address() + "\"");
 
                 lab.standby(0).stop();
                 awaitAnswer("/explain/job/" + store, "holds jobs until it is back or skipped");

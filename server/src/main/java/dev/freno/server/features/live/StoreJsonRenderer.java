@@ -141,6 +141,7 @@ public final class StoreJsonRenderer {
                                         dormant,
                                         report.failureStartNanos(other, follower.host()),
                                         now))
+                                .filter(row -> !other.equals(first) || !repeatsListedHost(row, hosts))
                                 .toList());
             }
         }
@@ -253,6 +254,13 @@ public final class StoreJsonRenderer {
     private static @Nullable String joinHints(@Nullable String... hints) {
         List<String> present = Arrays.stream(hints).filter(Objects::nonNull).toList();
         return present.isEmpty() ? null : String.join(". Also, ", present);
+    }
+
+    /** A primary has a row in each metric that is read from it, so its lag of 0 would list it a second time. */
+    private static boolean repeatsListedHost(HostStatusRow row, List<HostStatusRow> listed) {
+        return row.failure() == null
+                && (row.value() == null || row.value() == 0)
+                && listed.stream().anyMatch(host -> host.name().equals(row.name()) && host.value() != null);
     }
 
     private static HostStatusRow toHostDisplayRow(

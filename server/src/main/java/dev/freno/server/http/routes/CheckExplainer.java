@@ -184,7 +184,8 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
             boolean hasAge = finding.ageNanos() != MetricCheckResult.NO_AGE;
             steps.add(new DecisionStep(
                     "metric",
-                    describeAsSentence(finding) + (hasAge ? "; asked " + formatAge(finding.ageNanos()) : "") + "."));
+                    describeAsSentence(finding) + (hasAge ? "; asked " + formatAge(finding.ageNanos()) : "") + "."
+                            + referToStandbyLag(store, metrics.get(i))));
             steps.add(new DecisionStep(
                     "hosts",
                     describeHosts(
@@ -208,6 +209,13 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
         if (!explained.evidence().shareDomainHealthy()) {
             steps.add(new DecisionStep("share", "Another leader of the share domain reports the store as unhealthy."));
         }
+    }
+
+    private static String referToStandbyLag(StoreReport store, MetricSpec metric) {
+        MetricSpec main = store.mainMetric();
+        return main.isStandbyLag() && store.isLagOfPrimaryAlone(metric)
+                ? " This metric has only the primary. The replicas' lag is in the metric " + main.name() + "."
+                : "";
     }
 
     private String describeHostDiscovery(DiscoveryStatus inventory) {

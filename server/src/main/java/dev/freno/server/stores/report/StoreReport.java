@@ -227,7 +227,8 @@ public record StoreReport(
                         .anyMatch(reading -> reading.host().port() == InstanceKey.NO_PORT);
     }
 
-    private boolean isLagOfPrimaryAlone(MetricSpec metric) {
+    /** Returns whether a lag is read only from the primary, where it is always 0. */
+    public boolean isLagOfPrimaryAlone(MetricSpec metric) {
         List<HostReading> readings = hosts.get(state.spec().metrics().indexOf(metric));
         return diagnosis != null
                 && "s".equals(metric.unit())

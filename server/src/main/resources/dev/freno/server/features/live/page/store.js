@@ -108,6 +108,9 @@ export default function view(state, { name, query, go }) {
     })
   }
 
+  const hasOnlyPrimary = metric => hasStandbys && metric === 'lag' && story.told.hosts.filter(host => host.metric === metric).length === 1
+  const nameMetric = metric => hasOnlyPrimary(metric) ? 'lag (primary only)' : metric
+
   function drawPast() {
     say(told, story.failure ? words.sentence(story.failure) : story.told.summary)
     if (!story.told) return
@@ -115,7 +118,7 @@ export default function view(state, { name, query, go }) {
     say(missing, gaps.map(one => `${words.local(one.from)} to ${words.local(one.to)} is missing: ${one.node} ${one.why}. `))
     say(metrics, all.length > 1 && all.map(one => h('a', {
       href: `${words.toStore(name)}?${new URLSearchParams({ ...Object.fromEntries(query), metric: one.name })}`,
-      'aria-current': one.name === shown && 'true' }, one.name)))
+      'aria-current': one.name === shown && 'true' }, nameMetric(one.name))))
     drawAsking(apps)
   }
 

@@ -297,12 +297,23 @@ public final class NodeStatus {
             }
             String host = DisplayFormat.nullToEmpty(status.host());
             String cause = (host + " " + DisplayFormat.nullToEmpty(status.failure())).strip();
-            String detail = status.hosts().stream()
-                    .filter(row -> row.name().equals(host))
+            String detail = findDetailOfDecidingHost();
+            return cause.isEmpty() ? status.message() : cause + (detail.isEmpty() ? "" : " (" + detail + ")");
+        }
+
+        /** Returns what a value without a unit counts. Empty if that is unknown, or is part of the refusal's cause. */
+        String explainPlainNumber() {
+            return acceptsWrites() && DisplayFormat.nullToEmpty(status.unit()).isEmpty()
+                    ? findDetailOfDecidingHost()
+                    : "";
+        }
+
+        private String findDetailOfDecidingHost() {
+            return status.hosts().stream()
+                    .filter(row -> row.name().equals(status.host()))
                     .findFirst()
                     .map(HostStatusRow::detail)
                     .orElse("");
-            return cause.isEmpty() ? status.message() : cause + (detail.isEmpty() ? "" : " (" + detail + ")");
         }
 
         /**

@@ -114,6 +114,9 @@ public final class StatusCommand extends AnswerPrintingCommand {
         out.println();
         table.printWithin(WindowSize.currentColumns(), out);
         for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
+            if (!store.explainPlainNumber().isEmpty()) {
+                printSentence("Value of " + store.name() + ": " + store.explainPlainNumber(), out);
+            }
             if (store.status().backlog() != null) {
                 printSentence(
                         "Backlog of " + store.name() + ": " + store.status().backlog(), out);

@@ -122,4 +122,16 @@ class StoresCommandTest {
                     .contains("no turn for 30 s");
         }
     }
+
+    /** Regression: with all replicas skipped, the value changed from seconds to threads without an explanation. */
+    @Test
+    void statusExplainsAValueWithoutAUnit() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
+                {"You": {}, "Leader": "a", "Stores": [{"Name": "mysql/main1", "Reason": "OK", "Value": 8, "Host": "db1",
+                 "Hosts": [{"Name": "db1", "Value": 8, "Detail": "running threads"}]}]}""")) {
+            assertThat(CommandNode.runWithoutServer("status", "--server", node.url())
+                            .out())
+                    .contains("Value of main1: running threads.");
+        }
+    }
 }

@@ -55,7 +55,8 @@ final class MySqlMetricReader {
      * Reads a metric from the server. Returns null if there is no reading yet: Aurora's lag needs two samples, and the
      * lag behind a new replication source counts only once that source is in the store's topology.
      */
-    @Nullable MetricReading readMetric(MetricQuery query, long at) throws SQLException {
+    @Nullable
+    MetricReading readMetric(MetricQuery query, long at) throws SQLException {
         return switch (query) {
             case MetricQuery.SelectQuery select ->
                 QueryResultReader.readSingleNumber(connection.query(select.text()), at);
@@ -80,8 +81,9 @@ final class MySqlMetricReader {
                     case COARSE_LAG ->
                         withImpreciseLagWarning(dialect.readReplicationStatus().secondsBehindSource(at));
                     case PERFORMANCE_SCHEMA_LAG -> PerformanceSchemaLag.queryLag(connection, at);
-                    case THREADS_RUNNING, THREADS_RUNNING_WITHOUT_REPLICAS ->
-                        QueryResultReader.readShowResult(connection.query(THREADS), at);
+                    case THREADS_RUNNING -> QueryResultReader.readShowResult(connection.query(THREADS), at);
+                    case THREADS_RUNNING_WITHOUT_REPLICAS ->
+                        withNoteOnThreads(QueryResultReader.readShowResult(connection.query(THREADS), at));
                     case BUSY -> busy.addSample(connection.query(BUSY), at);
                     case HISTORY_LIST_LENGTH -> {
                         QueryResult shown = hasHistoryStatusVariable ? connection.query(HISTORY) : QueryResult.EMPTY;
@@ -92,6 +94,17 @@ final class MySqlMetricReader {
                     }
                 };
         };
+    }
+
+    /** This metric replaces the lag without the operator's doing, so its number needs an explanation. */
+    private static MetricReading withNoteOnThreads(MetricReading threads) {
+        return threads instanceof MetricReading.Value value
+                ? new MetricReading.Value(
+                        value.value(),
+                        value.atNanos(),
+                        false,
+                        ReadingExplanation.of("running threads, which limit jobs while no replica counts"))
+                : threads;
     }
 
     private static MetricReading withImpreciseLagWarning(MetricReading lag) {

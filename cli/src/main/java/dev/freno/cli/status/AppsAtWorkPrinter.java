@@ -6,8 +6,10 @@ import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.WindowSize;
+import dev.freno.cli.terminal.WordWrap;
 import dev.freno.core.rules.AppName;
 import dev.freno.server.counters.CheckCounters;
+import dev.freno.server.counters.WaitCause;
 import dev.freno.server.events.DurationText;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.AppAtWork;
@@ -22,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints the table of the apps at work for {@code freno status}. */
 final class AppsAtWorkPrinter {
+    private static final String PACED_BY_PRIMARY =
+            "Paced by the primary: freno lets fewer workers write at once, so that the application's queries do not"
+                    + " queue. Jobs speed up by themselves when the primary has room.";
+
     private AppsAtWorkPrinter() {}
 
     /** Returns the apps at work in a response of {@code /now}. A leader before 1.6 names only the apps that wait. */
@@ -63,6 +69,25 @@ final class AppsAtWorkPrinter {
         }
         out.println();
         table.printWithin(WindowSize.currentColumns(), out);
+        if (shown.stream().anyMatch(AppsAtWorkPrinter::isPacedByPrimary)) {
+            WordWrap.wrap(PACED_BY_PRIMARY, WindowSize.currentColumns()).lines().forEach(out::println);
+        }
+    }
+
+    /** Returns an addition to the headline, because the table of stores shows nothing of a busy primary. */
+    static String summarizePacingByPrimary(List<AppAtWork> apps) {
+        long count = apps.stream()
+                .filter(AppsAtWorkPrinter::isPacedByPrimary)
+                .map(AppAtWork::app)
+                .distinct()
+                .count();
+        return count == 0
+                ? ""
+                : ". " + count + (count == 1 ? " app is" : " apps are") + " slowed to protect the primary";
+    }
+
+    private static boolean isPacedByPrimary(AppAtWork app) {
+        return app.cause().equals(WaitCause.Kind.TURN_PRIMARY.name());
     }
 
     private static String describeCause(AppAtWork app) {

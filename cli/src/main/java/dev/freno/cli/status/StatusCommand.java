@@ -86,7 +86,8 @@ public final class StatusCommand extends AnswerPrintingCommand {
 
     private void printPresent(JsonFields answer, PrintWriter out) {
         nodeStatus.applyStatusUpdate(answer);
-        printSentence(nodeStatus.summaryLine(), out);
+        appsAtWork = AppsAtWorkPrinter.listApps(answer, nodeStatus);
+        printSentence(nodeStatus.summaryLine() + AppsAtWorkPrinter.summarizePacingByPrimary(appsAtWork), out);
         String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configReloadStatus());
         if (!reloadWarning.isEmpty()) {
             printSentence(reloadWarning, out);
@@ -130,7 +131,6 @@ public final class StatusCommand extends AnswerPrintingCommand {
             out.println();
             printHosts(nodeStatus.stores(), out);
         }
-        appsAtWork = AppsAtWorkPrinter.listApps(answer, nodeStatus);
         AppsAtWorkPrinter.print(appsAtWork, app, nodeStatus, out);
     }
 

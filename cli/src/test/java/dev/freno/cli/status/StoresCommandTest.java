@@ -134,4 +134,17 @@ class StoresCommandTest {
                     .contains("Value of main1: running threads.");
         }
     }
+
+    /** Regression: the headline was only "main1 accepts writes", while an overloaded primary held a job back. */
+    @Test
+    void statusBeginsWithTheAppsThatThePrimarySlows() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
+                {"You": {}, "Leader": "a", "Stores": [{"Name": "mysql/main1", "Reason": "OK"}],
+                 "Apps": [{"Name": "purge", "Now": [{"Store": "mysql/main1", "Work": {"Cause": "TURN_PRIMARY"}}]}]}""")) {
+            assertThat(CommandNode.runWithoutServer("status", "--server", node.url())
+                            .out())
+                    .startsWith("main1 accepts writes. 1 app is slowed to protect the primary.")
+                    .contains("fewer workers");
+        }
+    }
 }

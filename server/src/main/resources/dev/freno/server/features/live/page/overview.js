@@ -3,7 +3,7 @@ import { exempt, isBehind, pauseButton, throttleButton } from './dialog.js'
 import { canvas, h, icon, list, say, settle } from './dom.js'
 import { showEvents } from './events.js'
 import * as words from './words.js'
-import { describeAppsWithoutTurn, workTable } from './work.js'
+import { describeAppsPacedByPrimary, describeAppsWithoutTurn, workTable } from './work.js'
 import { silent } from './writers.js'
 
 const troublesShown = 5, latestShown = 8, fewStores = 4, stepMillis = 5000
@@ -35,7 +35,7 @@ export default function overview(state) {
     const stores = worstFirst(state.stores, state.now), held = stores.filter(words.refuses).sort((a, b) => b.waiting.length - a.waiting.length)
     const last = state.events.find(event => event.type === 'OK' && !event.host && event.store)
     const steps = sparkSteps(state.stores), top = sparkTop(state.stores)
-    const standstill = state.pauses.length > 0 ? 'apps are paused' : describeAppsWithoutTurn(state.apps)
+    const standstill = state.pauses.length > 0 ? 'apps are paused' : describeAppsWithoutTurn(state.apps) || describeAppsPacedByPrimary(state.apps)
     say(title, words.headline(state), standstill && `, ${held.length || !state.leader ? 'and' : 'but'} ${standstill}`)
     work.update(state.apps, find !== '')
     const shown = [...Map.groupBy(held, causeKey).values()].flat().slice(0, troublesShown)

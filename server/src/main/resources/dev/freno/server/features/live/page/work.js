@@ -28,6 +28,18 @@ function describeCount(apps, matches, singular, plural) {
 export const describeAppsWithoutTurn = (apps) =>
   describeCount(apps, getsNoTurn, "app gets no turn", "apps get no turn");
 
+/** @type {(use: AppOnStore) => boolean} */
+const isPacedByPrimary = ({ work }) => work?.cause === "TURN_PRIMARY";
+
+/** @type {(apps: App[]) => string} */
+export const describeAppsPacedByPrimary = (apps) =>
+  describeCount(
+    apps,
+    isPacedByPrimary,
+    "app is slowed to protect the primary",
+    "apps are slowed to protect the primary",
+  );
+
 /**
  * Returns a headline such as "3 apps at work, 1 gets no turn".
  * @type {(apps: App[]) => string}

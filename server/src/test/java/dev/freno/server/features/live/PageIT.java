@@ -461,6 +461,20 @@ class PageIT {
                 () -> assertThat(browser.visibleText("h1")).contains(before + name(group.awaitLeader()) + " leads"));
     }
 
+    /** Regression: an app that had not asked for 40 seconds was counted as at work. */
+    @Test
+    void silentAppIsAtWorkOnlyWhileItIsRefused() {
+        try (LocalNode node = configured().start()) {
+            open(node, "");
+            String headlines = browser.evalJavaScript("""
+                    import('/page/work.js').then(({ summarizeWork }) =>
+                      ['', 'PAUSE'].map(cause => summarizeWork([{ now: [{ work: { cause, silentSeconds: 40 } }] }])).join('; '))
+                    """).asString();
+
+            assertThat(headlines).isEqualTo("No app is at work, 1 has not asked lately; 1 app at work, 1 is paused");
+        }
+    }
+
     @Test
     void pageKeepsTheDecimalsOfAThrottlesRatio() {
         try (LocalNode node = configured().start()) {

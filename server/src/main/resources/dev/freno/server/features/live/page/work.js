@@ -41,18 +41,26 @@ export const describeAppsPacedByPrimary = (apps) =>
   );
 
 /**
+ * An app that has sent no check for ten seconds is at work only if it sleeps after a refusal.
+ * @type {(use: AppOnStore) => boolean}
+ */
+const isAtWork = (use) => (use.work ? use.work.silentSeconds === 0 || use.work.cause !== "" : waitsForStore(use));
+
+/**
  * Returns a headline such as "3 apps at work, 1 gets no turn".
  * @type {(apps: App[]) => string}
  */
 export function summarizeWork(apps) {
+  const idleApps = apps.filter((app) => !app.now.some(isAtWork));
   const counts = [
-    describeCount(apps, (use) => use.work != null || waitsForStore(use), "app at work", "apps at work"),
+    describeCount(apps, isAtWork, "app at work", "apps at work") || "No app is at work",
     describeCount(apps, waitsForStore, "waits for a store", "wait for a store"),
     describeCount(apps, getsNoTurn, "gets no turn", "get no turn"),
     describeCount(apps, ({ work }) => work?.cause === "PAUSE", "is paused", "are paused"),
     describeCount(apps, ({ work }) => work?.cause === "THROTTLE", "is throttled", "are throttled"),
+    describeCount(idleApps, ({ work }) => work != null, "has not asked lately", "have not asked lately"),
   ];
-  return counts.filter(Boolean).join(", ") || "No app is at work";
+  return counts.filter(Boolean).join(", ");
 }
 
 /** @type {(use: AppOnStore & {app: string, work: Work}) => HTMLElement[]} */

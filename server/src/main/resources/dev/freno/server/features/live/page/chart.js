@@ -69,7 +69,7 @@ export function spark(canvas, store, steps, top, alone) {
   if (height < 80) return
   ctx.font = '12px Atkinson, system-ui'; ctx.fillStyle = colour('quiet'); ctx.strokeStyle = colour(alone ? 'raised' : 'ground'); ctx.lineWidth = 3
   if (store.threshold == null) return
-  const labels = [[amount(top * store.threshold, store.unit), 11], [`threshold ${threshold(store)}`, line + 14]]
+  const labels = [[`scale up to ${threshold({ ...store, threshold: top * store.threshold })}`, 11], [`threshold ${threshold(store)}`, line + 14]]
   for (const [text, baseline] of labels) { ctx.strokeText(text, 0, baseline); ctx.fillText(text, 0, baseline) }
 }
 

@@ -1595,6 +1595,10 @@ components:
         To: {type: string, format: date-time}
         StepMillis: {type: integer}
         Summary: {type: string, description: 'What happened, in sentences'}
+        Waits:
+          type: array
+          description: The time for each app and cause. Unlike `Held`, it includes waits for turns
+          items: {$ref: '#/components/schemas/AppWait'}
         Held:
           type: array
           items:

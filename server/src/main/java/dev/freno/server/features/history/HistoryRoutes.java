@@ -322,7 +322,7 @@ public final class HistoryRoutes {
                 toAppThrottledTime(app).write(json);
                 json.closeObject();
             }
-            json.closeArray();
+            json.closeArray().putRecords("Waits", tally.listWaits(name));
             writeSeries(json, timestampSeries());
             List<MetricHistory> metrics = new ArrayList<>();
             store.seriesByMetric()

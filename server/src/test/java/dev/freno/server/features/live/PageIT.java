@@ -218,6 +218,8 @@ class PageIT {
             browser.click("li.trouble a", "main1");
             browser.awaitText(".verdict", "Has refused writes");
             browser.awaitText(".told", "main1 refused writes for");
+            // Regression: a wait was shown as a share of the whole hour, and so as "0 %".
+            browser.awaitText(".lane b", "\u00a0s");
             inspect("store", ".lane", LONG_NAME);
             tryThreshold();
             browser.click("header a", "Stores");

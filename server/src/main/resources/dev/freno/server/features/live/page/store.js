@@ -95,13 +95,14 @@ export default function view(state, { name, query, go }) {
     })
   }
 
-  const held = app => story.told.held.find(one => one.app === app.name)?.heldMillis ?? 0, mostHeldFirst = settle(lanes, app => app.name, held)
+  const waitedMillis = app => story.told.waits.filter(wait => wait.app === app.name).reduce((sum, wait) => sum + wait.millis, 0)
+  const longestWaitFirst = settle(lanes, app => app.name, waitedMillis)
   function drawAsking(all) {
-    const apps = mostHeldFirst(all, state.now).slice(0, lanesShown), some = all.length > apps.length && `, ${apps.length} of ${all.length} apps`
-    say(asks, ...apps.length ? ['Who asks, and who is held', some, h('small', null, 'held')] : ['No app asks'])
+    const apps = longestWaitFirst(all, state.now).slice(0, lanesShown), some = all.length > apps.length && `, ${apps.length} of ${all.length} apps`
+    say(asks, ...apps.length ? ['Who asks, and who waits', some, h('small', null, 'waited')] : ['No app asks'])
     const top = Math.max(...apps.map(app => Math.max(...app.allowed.map((_, i) => asked(app, i)))))
     list(lanes, apps, app => app.name, () => h('div.lane', null, canvas(), h('span')), (lane, app) => {
-      say(lane.lastChild, h('b', null, words.percent(held(app) / (Date.parse(story.told.to) - Date.parse(story.told.from)))),
+      say(lane.lastChild, h('b', null, words.amount(waitedMillis(app) / 1000, 's')),
         h('a', { href: words.toApp(app.name), title: app.name }, app.name),
         h('button.change', { 'data-app': app.name, 'aria-label': `Throttle ${app.name}` }, 'Throttle'))
       bars(lane.firstChild, app, top)

@@ -220,6 +220,8 @@ class PageIT {
             browser.awaitText(".told", "main1 refused writes for");
             // Regression: a wait was shown as a share of the whole hour, and so as "0 %".
             browser.awaitText(".lane b", "\u00a0s");
+            // Regression: the chart of a new store spanned an hour, and was almost empty.
+            assertThat(browser.visibleText(".range [aria-current]")).doesNotContain("1 h");
             inspect("store", ".lane", LONG_NAME);
             tryThreshold();
             browser.click("header a", "Stores");

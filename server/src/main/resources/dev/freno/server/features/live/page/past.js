@@ -29,6 +29,8 @@ export default function past(name, range) {
   return {
     get told() { return told },
     get failure() { return failure },
+    /** Makes the next refresh read again, because the range has changed. */
+    expire() { due = 0 },
     /** Asks the server if it is time; `then` is called when there is an answer. */
     refresh: (state, then) => state.connected && state.now >= due && read(state.now).then(then),
     events(state) {

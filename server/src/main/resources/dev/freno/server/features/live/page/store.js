@@ -25,7 +25,9 @@ export default function view(state, { name, query, go }) {
     (current().followers ?? []).some(host => host.name.startsWith('slot.') && host.unit === 's' && !host.failure)
   // Else the one because of which it refuses: who comes here wants to know why.
   const metric = query.get('metric') ?? (words.refuses(current()) ? current().metric : hasStandbys ? 'standbys' : hasSubscribers ? 'subscribers' : null)
-  const range = () => fixed ? [fixed, Math.min(end, state.now)] : [state.now - minutes * minute, state.now]
+  // Unless a range is chosen, the chart begins with the first record. A new store would otherwise have an empty hour.
+  let firstRecord = fixed || query.has('last') ? 0 : null
+  const range = () => fixed ? [fixed, Math.min(end, state.now)] : [Math.max(state.now - minutes * minute, firstRecord ?? 0), state.now]
   const last = minutes => `${words.toStore(name)}?last=${minutes}`
   const open = (from, to) => go(to < state.now ? words.toStore(name, from, to) : last(Math.round((to - from) / minute)))
   const move = part => { const [from, to] = range(), by = Math.min((to - from) * part, state.now - to); open(from + by, to + by) }
@@ -123,6 +125,14 @@ export default function view(state, { name, query, go }) {
     drawAsking(apps)
   }
 
+  function skipTimeWithoutRecords({ times, metrics, missing }) {
+    const first = times.findIndex((_, i) => metrics.some(metric => metric.reasons[i] != null))
+    firstRecord = first === 0 || missing.length ? 0 : Math.min(times[first - 1] ?? Infinity, state.now - minute)
+    if (!firstRecord) return
+    element.querySelector('.range > div [aria-current]')?.removeAttribute('aria-current')
+    story.expire()
+  }
+
   function update(state) {
     const store = current()
     if (!store) return say(verdict, 'It is not in the configuration any more.')
@@ -137,6 +147,7 @@ export default function view(state, { name, query, go }) {
     inputs.forEach((input, i) => { if (input !== document.activeElement) input.value = words.clock(range()[i]) })
     story.refresh(state, () => {
       if (!element.isConnected) return
+      if (firstRecord == null && story.told) skipTimeWithoutRecords(story.told)
       drawPast()
       update(state)
     })

@@ -114,7 +114,9 @@ export function lagChart(box, names, onRange, onPoint) {
     let lowest = Infinity
     const most = Math.floor(u.over.clientHeight / 17)
     const at = u.cursor.idx ?? Math.max(0, ...u.data.slice(1).map(values => values.findLastIndex(value => value != null)))
-    const hosts = names.map((name, i) => ({ name: name || past.hosts[at], value: u.data[i + 1][at], only: !name })).filter(host => !host.only || host.value != null)
+    const hasOwnLine = name => names.some((other, i) => other === name && u.data[i + 1][at] != null)
+    const hosts = names.map((name, i) => ({ name: name || past.hosts[at], value: u.data[i + 1][at], only: !name }))
+      .filter(host => !host.only || (host.value != null && !hasOwnLine(host.name)))
     labels.replaceChildren(...hosts.sort((a, b) => (a.value ?? -1) - (b.value ?? -1)).slice(-most).map(({ name, value }) => {
       lowest = Math.min(lowest - 17, u.valToPos(value ?? 0, 'y'))
       const label = h(value <= past.threshold && value != null ? 'div' : 'div.over', { title: name }, h('b', null, amount(value, past.unit)), name)

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Enforces the way of a job through the engine, as the architecture page describes it. */
+@Tag("slow")
 class EngineArchitectureTest {
     private static final String ROOT = "dev.freno.change";
 

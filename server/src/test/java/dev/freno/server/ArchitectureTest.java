@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * Enforces the dependency rules of the architecture page. A package that is missing from the map below fails a test, so
  * that its author has to decide what it may import.
  */
+@Tag("slow")
 class ArchitectureTest {
     private static final String ROOT = "dev.freno.server";
 

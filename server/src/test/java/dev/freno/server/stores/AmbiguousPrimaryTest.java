@@ -9,6 +9,7 @@ import dev.freno.server.stores.ScriptedCluster.ScriptedDatabase;
 import dev.freno.server.stores.ScriptedCluster.Variant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @ParameterizedClass
 @MethodSource("variants")
+@Tag("slow")
 class AmbiguousPrimaryTest {
     private final ScriptedCluster cluster;
     private final ScriptedDatabase primary;

@@ -142,6 +142,7 @@ class TurnLedgerTest {
     void shortStallOfTheNodeWhileWorkersWaitKeepsTheWindow() {
         countChunks(_ -> 0.1);
         for (int turn = 0; ledger.requestRoom(app, 260) == TurnLimit.NONE; turn++) {
+            assertThat(turn).as("the turns that fit into the window").isLessThan(TurnLedger.MAX_WORKERS);
             ledger.grantTurn(app, "more" + turn, false, 260);
         }
         double before = app.windowSize();

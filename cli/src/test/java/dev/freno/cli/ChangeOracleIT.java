@@ -9,15 +9,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Compares generated deletes, updates and moves with the plain statements. {@code -Doracle.cases=2000 -Doracle.seed=7}
- * generates other cases. To repeat a failure, pass its seed and {@code -Doracle.cases=1}.
+ * Compares statements that have {@code {chunk}} in good and in bad places with the plain statements. All other generated jobs
+ * belong to {@code freno bench change-oracle}. {@code -Doracle.cases=2000 -Doracle.seed=7} generates other cases. To repeat a
+ * failure, pass its seed and {@code -Doracle.cases=1}.
  */
 @Tag("slow")
 class ChangeOracleIT {
     private static final long SEED = Long.getLong("oracle.seed", 1);
-    private static final int CASES = Integer.getInteger("oracle.cases", 20);
+    private static final int CASES = Integer.getInteger("oracle.cases", 6);
 
-    /** Some cases have to be refused. Without this minimum, a command that refuses all of them would pass. */
+    /** The share of the good places. Without this minimum, a command that refuses all cases would pass. */
     private static final double LEAST_ACCEPTED_SHARE = 0.6;
 
     @ParameterizedTest
@@ -38,12 +39,9 @@ class ChangeOracleIT {
             }
             System.out.println(oracle.summary());
             assertThat(failures).isEmpty();
-            // freno cannot accept a case whose plain statement the server refuses, which is common on MySQL.
-            long possible = oracle.countCasesWithVerdict(ChangeOracle.Verdict.SAME)
-                    + oracle.countCasesWithVerdict(ChangeOracle.Verdict.REFUSED);
             assertThat(oracle.countCasesWithVerdict(ChangeOracle.Verdict.SAME))
                     .as("accepted cases of %d:%n%s", CASES, oracle.summary())
-                    .isGreaterThanOrEqualTo((int) Math.max(CASES / 2, LEAST_ACCEPTED_SHARE * possible));
+                    .isGreaterThanOrEqualTo((int) Math.round(LEAST_ACCEPTED_SHARE * CASES / 2));
         }
     }
 }

@@ -12,89 +12,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A random delete, update or move on related tables, both as arguments of {@code freno change} and as the equivalent
- * plain SQL. The same seed generates the same case.
+ * A statement with {@code {chunk}} on random tables, both as arguments of {@code freno change} and as the equivalent plain
+ * SQL. The placeholder is in a good place for even seeds, and in a bad place for odd seeds.
  *
- * <p>In the SQL templates, {@code ~} stands for a random number below 100, {@code ?} for one from 1 to 5, and {@code ¿}
- * for one up to a quarter of the row count. {@code «…»} marks a subquery on the changed table, which MySQL accepts only
- * inside a derived table.
+ * <p>In the SQL templates, {@code ~} stands for a random number below 100, and {@code ?} for one from 1 to 5.
  *
- * @param about the case's category in the summary: what the condition reads, or where {@code {chunk}} is placed
+ * @param about the case's category in the summary: where {@code {chunk}} is placed
  * @param tables the statements that create and fill the tables
  * @param plain the equivalent plain statements, which run in one transaction
  * @param arguments the arguments of {@code freno change}, without the database address
  */
 record RandomChangeCase(String about, List<String> tables, List<String> plain, List<String> arguments) {
-    private static final String ROW = """
-            true
-            total < ~
-            total < ~ or total is null
-            coalesce(total, 50) >= ~
-            state = 'old'
-            state = 'old' and total > ~
-            not (customer = ?)
-            created < '2021-0?-07'
-            created between '2020-0?-20' and '2022-01-31'
-            mail like 'a%' or mail like 'B%'
-            mail <> lower(mail)
-            n % 7 = ?
-            follows is null
-            times = 0
-            """;
-
-    private static final String OTHER_TABLES = """
-            shop in (select id from shops where region = ?)
-            shop not in (select id from shops where quota < ~)
-            shop in (select id from shops where open > ~)
-            exists (select 1 from shops where shops.id = orders.shop and shops.quota > ~)
-            total < (select avg(quota) from shops)
-            not exists (select 1 from items where items.ordered = orders.n)
-            n in (select ordered from items where note = 'late')
-            (select count(*) from items where items.ordered = orders.n) > 1
-            (select count(*) from items) > ¿
-            (select count(*) from audit) < ¿
-            """;
-
-    private static final String OWN_TABLE = """
-            total < «select avg(total) from orders»
-            total > «select avg(total) * 1.5 from orders where customer = ?»
-            total < «select avg(total) from open_orders»
-            created <= «select max(created) from orders where total < ~»
-            n in «select n from orders order by created, n limit ¿»
-            n in «select n from orders order by total desc, n limit ¿»
-            mail in «select mail from orders group by mail having count(*) > 1»
-            customer in «select customer from orders group by customer having count(*) > ¿»
-            customer in «select customer from customers where orders > ¿»
-            n not in «select max(n) from orders group by mail»
-            n not in «select min(n) from orders group by customer, state»
-            n in «select n from (select n, row_number() over (partition by customer order by total, n) as place from orders) x where place > ?»
-            follows not in «select n from orders»
-            follows in «select n from orders where state = 'old'»
-            n not in «select follows from orders where follows is not null»
-            exists (select 1 from orders newer where newer.mail = orders.mail and newer.n > orders.n)
-            not exists (select 1 from orders reply where reply.follows = orders.n)
-            follows is not null and not exists (select 1 from orders first where first.n = orders.follows)
-            (select count(*) from orders other where other.customer = orders.customer) > ¿
-            total = (select max(total) from orders other where other.customer = orders.customer)
-            """;
-
-    private static final String SET = """
-            times = times + 1
-            total = total + 10, times = times + 1
-            total = ~, times = times + 1
-            state = 'old', times = times + 1
-            state = null
-            created = created + interval '1' year, times = times + 1
-            mail = lower(mail)
-            customer = customer + 1, times = times + 1
-            follows = null
-            shop = shop % 20 + 1, times = times + 1
-            total = (select quota from shops where shops.id = orders.shop)
-            total = «select max(total) from orders»
-            times = (select count(*) from orders other where other.customer = orders.customer)
-            id = id + 1000000, times = times + 1
-            """;
-
     /** Statements in which {@code {chunk}} restricts all changed rows, and no result depends on another chunk. */
     private static final String GOOD_PLACE = """
             update orders set times = times + 1 where {chunk}
@@ -179,7 +107,7 @@ record RandomChangeCase(String about, List<String> tables, List<String> plain, L
     private static final int SHOPS = 20;
 
     static RandomChangeCase of(ServerProduct server, long seed) {
-        return new CaseGenerator(server, new Random(seed)).generate();
+        return new CaseGenerator(server, new Random(seed)).generate(seed % 2 == 0);
     }
 
     /** Lists this case's collation, keys and triggers, for the report of a failure. */
@@ -195,78 +123,19 @@ record RandomChangeCase(String about, List<String> tables, List<String> plain, L
 
     /** Generates a case. All choices come from one random number generator, so that a seed reproduces the case. */
     private static final class CaseGenerator {
-        private final ServerProduct server;
         private final Random random;
         private final boolean isPostgres;
         private final int rows;
 
         CaseGenerator(ServerProduct server, Random random) {
-            this.server = server;
             this.random = random;
             this.isPostgres = server == ServerProduct.POSTGRESQL;
             random.nextInt(); // Skip the first value, which is similar for adjacent seeds.
             this.rows = 50 + random.nextInt(MOST_ROWS);
         }
 
-        RandomChangeCase generate() {
+        RandomChangeCase generate(boolean isGood) {
             List<String> tables = schemaAndDataSql();
-            int work = random.nextInt(100);
-            return work < 80 ? caseWithCondition(tables, work) : caseWithChunkPlaceholder(tables, work < 92);
-        }
-
-        private RandomChangeCase caseWithCondition(List<String> tables, int work) {
-            String reads = List.of("the row", "other tables", "its own table").get(random.nextInt(3));
-            String where = fillRandomTemplate(
-                    switch (reads) {
-                        case "the row" -> ROW;
-                        case "other tables" -> OTHER_TABLES;
-                        default -> OWN_TABLE;
-                    });
-            if (work < 40) {
-                return new RandomChangeCase(
-                        "delete by " + reads,
-                        tables,
-                        List.of(plainDeleteSql(where)),
-                        List.of("--delete-from", "orders", "--where", where));
-            } else if (work < 70) {
-                String set = fillRandomTemplate(SET);
-                List<String> update = List.of("update orders set " + set + " where (" + where + ")");
-                return new RandomChangeCase(
-                        "update by " + reads,
-                        tables,
-                        update,
-                        random.nextBoolean()
-                                ? List.of("--update", "orders", "--set", set, "--where", where)
-                                : addChunkPlaceholder(update));
-            }
-            String copy =
-                    "insert into old_orders (%s) select %s from orders where (%s)".formatted(COLUMNS, COLUMNS, where);
-            return new RandomChangeCase(
-                    "move by " + reads,
-                    tables,
-                    List.of(copy, plainDeleteSql(where)),
-                    random.nextBoolean()
-                            ? List.of("--delete-from", "orders", "--where", where, "--move-to", "old_orders")
-                            : addChunkPlaceholder(List.of(copy, "delete from orders where (" + where + ")")));
-        }
-
-        /**
-         * Builds the plain {@code DELETE}. MySQL and MariaDB apply foreign key actions while they still scan for rows,
-         * so a condition on the self-referencing column would depend on the row order. A derived table selects all rows
-         * first.
-         */
-        private String plainDeleteSql(String where) {
-            return "delete from orders where "
-                    + (isPostgres || !where.contains("follows")
-                            ? where
-                            : "n in (select * from (select n from orders where " + where + ") own)");
-        }
-
-        private static List<String> addChunkPlaceholder(List<String> statements) {
-            return statements.stream().map(sql -> sql + " and {chunk}").toList();
-        }
-
-        private RandomChangeCase caseWithChunkPlaceholder(List<String> tables, boolean isGood) {
             String joins = isPostgres
                     ? isGood ? GOOD_JOIN_OF_POSTGRESQL : BAD_JOIN_OF_POSTGRESQL
                     : isGood ? GOOD_JOIN_OF_MYSQL : BAD_JOIN_OF_MYSQL;
@@ -290,12 +159,7 @@ record RandomChangeCase(String about, List<String> tables, List<String> plain, L
         private String fillRandomTemplate(String templates) {
             List<String> lines = templates.lines().toList();
             String line = lines.get(random.nextInt(lines.size()));
-            boolean isNested = server == ServerProduct.MYSQL || random.nextBoolean();
-            return line.replace("~", "" + random.nextInt(100))
-                    .replace("?", "" + (1 + random.nextInt(5)))
-                    .replace("¿", "" + random.nextInt(1 + rows / 4))
-                    .replace("«", isNested ? "(select * from (" : "(")
-                    .replace("»", isNested ? ") own)" : ")");
+            return line.replace("~", "" + random.nextInt(100)).replace("?", "" + (1 + random.nextInt(5)));
         }
 
         private boolean isChanceOneIn(int number) {
@@ -318,9 +182,7 @@ record RandomChangeCase(String about, List<String> tables, List<String> plain, L
                     "create table old_orders (moved int default 1, times int, mail varchar(20), state varchar(9), total int,"
                             + " created date, follows int, shop int, customer int, n int not null"
                             + (random.nextBoolean() ? " unique" : "")
-                            + ", code varchar(20), day date, id int)",
-                    "create view open_orders as select * from orders where state <> 'old'",
-                    "create view customers as select customer, count(*) as orders from orders group by customer"));
+                            + ", code varchar(20), day date, id int)"));
             for (String column : List.of("created", "state", "total", "customer", "shop", "follows")) {
                 if (random.nextBoolean()) {
                     made.add("create index by_" + column + " on orders (" + column + ")");

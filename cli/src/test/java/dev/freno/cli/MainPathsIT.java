@@ -9,6 +9,8 @@ import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Takes the installed program through a check, a turn and a job, with a real replica that stops and resumes. */
 @ExtendWith(LogsOnFailure.class)
 class MainPathsIT {
+    /** Enough for several chunks. */
+    private static final int ROWS = 500;
+
     @TempDir
     private Path home;
 
@@ -68,7 +73,9 @@ class MainPathsIT {
             var _ = freno.get(turn + "&done");
 
             stopReplica.run();
-            primary.execute("insert into shop.orders values (1), (2), (3), (4)");
+            primary.execute(IntStream.rangeClosed(1, ROWS)
+                    .mapToObj(id -> "(" + id + ")")
+                    .collect(Collectors.joining(", ", "insert into shop.orders values ", "")));
             eventually(
                     "more lag than the threshold",
                     () -> "THRESHOLD_EXCEEDED".equals(freno.check().getString("Reason")));
@@ -81,16 +88,16 @@ class MainPathsIT {
                             "--database=" + url,
                             "--freno=" + freno.url(),
                             "--store=" + database,
-                            "DELETE FROM orders WHERE id < 4")) {
+                            "DELETE FROM orders WHERE id > 1")) {
                 clock.advanceUntilPrinted(job, "held for ");
                 assertThat(primary.queryLong("select count(*) from shop.orders"))
-                        .isEqualTo(4);
+                        .isEqualTo(ROWS);
 
                 resumeReplica.run();
                 assertThat(job.awaitExit()).as(job.logs()).isZero();
-                assertThat(job.out()).contains("3 rows deleted");
+                assertThat(job.out()).contains((ROWS - 1) + " rows deleted");
             }
-            assertThat(primary.queryLong("select sum(id) from shop.orders")).isEqualTo(4);
+            assertThat(primary.queryLong("select sum(id) from shop.orders")).isOne();
             freno.awaitAllowed();
         }
     }

@@ -53,6 +53,9 @@ final class RaftThreeNodesIT {
                     "all know the leader",
                     () -> nodes.raftAddressOf(leader)
                             .equals(nodes.runningNode(node).status().leader()));
+            eventually(
+                    "the rule",
+                    () -> nodes.runningNode(node).rules().throttles().size() == 1);
             if (node != leader) {
                 assertThat(nodes.runningNode(node).status().state()).isEqualTo("Follower");
                 assertThat(nodes.throttleApp(node, "b")).isEqualTo(new CommandResult.NoLeader());

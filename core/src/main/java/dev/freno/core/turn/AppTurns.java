@@ -20,6 +20,7 @@ public final class AppTurns {
     double unappliedChunkTime;
 
     Window window = new Window();
+    SurgeLimit surgeLimit = new SurgeLimit();
     TurnTimeout timeout = new TurnTimeout();
     /** The time that a replica needs for one turn. Other writes only add to a delay, so this is the lowest value. */
     double turnCost = Double.POSITIVE_INFINITY;
@@ -29,7 +30,6 @@ public final class AppTurns {
     /** When a worker last asked or waited for a turn, or ended one. */
     double activeAt = Double.NEGATIVE_INFINITY;
 
-    private double resumedAt = Double.NEGATIVE_INFINITY;
     double resetAt = Double.NEGATIVE_INFINITY;
     /** Whether the app's latest request found no room. */
     boolean isWaiting;
@@ -75,20 +75,15 @@ public final class AppTurns {
         return running.size() + unapplied;
     }
 
-    /** The turns that a pool's threads have kept through a pause of the whole app show nothing of their chunks. */
     void recordEnd(Turn turn, boolean isReported, double now) {
-        if (now - activeAt > IDLE_SECONDS) {
-            resumedAt = now;
-        }
-        if (isReported || turn.grantedAt >= resumedAt || timeout.meanRunTime() == 0) {
-            timeout.recordEnd(now - turn.grantedAt, isReported);
-        }
+        timeout.recordEnd(now - turn.grantedAt, isReported, now - grantedAt, now);
         endedAt = now;
         activeAt = now;
     }
 
     void reset(double now) {
         window = new Window();
+        surgeLimit = new SurgeLimit();
         turnCost = Double.POSITIVE_INFINITY;
         // An app whose workers never end their turns keeps its short timeout, which took over a second to learn.
         if (timeout.meanRunTime() > 0) {

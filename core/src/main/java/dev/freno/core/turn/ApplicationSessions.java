@@ -41,6 +41,16 @@ final class ApplicationSessions {
         return state;
     }
 
+    double variance() {
+        return normalVariance;
+    }
+
+    /** Forgets the sessions of a surge. As the normal number, they would let the jobs cause the next overload. */
+    void lowerNormalTo(double sessions) {
+        normalMean = Math.min(normalMean, sessions);
+        normalVariance = Math.min(normalVariance, sessions);
+    }
+
     void forgetRecentCounts() {
         sum = 0;
         counts = 0;

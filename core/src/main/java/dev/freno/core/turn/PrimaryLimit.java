@@ -17,6 +17,7 @@ final class PrimaryLimit {
     private static final double CAUTION_AT_FLOOR = 2.5;
 
     private final ApplicationSessions application = new ApplicationSessions();
+    private final SessionSurge surge = new SessionSurge();
     private int turns = 1;
     private double rest;
     private double overloadAt = Double.NEGATIVE_INFINITY;
@@ -26,12 +27,23 @@ final class PrimaryLimit {
 
     /** Returns whether another turn may run. A refusal is recorded, because only a limit that is reached may grow. */
     boolean requestRoom(int running, double now) {
-        boolean hasRoom = running < turns || now - countedAt > STALE_SECONDS;
+        boolean hasRoom = running < turns || (now - countedAt > STALE_SECONDS && !isSurging(now));
         hasHeldWorkers |= !hasRoom;
         return hasRoom;
     }
 
+    /** An overloaded primary may be too slow for a count, so a surge outlasts missing counts for ten minutes. */
+    boolean isSurging(double now) {
+        return surge.isSurging() && now - countedAt < 600;
+    }
+
     void recordSessions(int sessions, int running, boolean isAtFloor, double now) {
+        boolean wasSurging = surge.isSurging();
+        surge.record(sessions, application.variance(), now - countedAt, now);
+        if (wasSurging && !surge.isSurging()) {
+            application.lowerNormalTo(surge.longTermSessions());
+            turns = Math.clamp(running, 1, turns);
+        }
         countedAt = now;
         mostRunning = Math.max(mostRunning, running);
         State state = application.record(sessions, isAtFloor);
@@ -65,6 +77,12 @@ final class PrimaryLimit {
             turns += rest < MIN_REST ? turns : Math.ceilDiv(turns, 4);
         }
         rest *= 0.8;
+    }
+
+    /** Forgets counts in which the sessions of a job were taken for the application's. */
+    void forgetRecentCounts() {
+        surge.forgetRecentCounts();
+        reset();
     }
 
     /** Forgets the limit that was found for an earlier job, whose chunks may have been lighter. */

@@ -76,7 +76,11 @@ public final class TurnLedger {
         if (replicas.isMeasured() && !hasRoom && !plainWriters.permitsExtraTurn(app, inFlight(), now)) {
             return TurnLimit.REPLICA;
         }
-        boolean mayRun = app.running.isEmpty() || app.timeout.isLenient(now) || primary.requestRoom(running, now);
+        if (app.running.isEmpty() || app.timeout.isLenient(now)) {
+            return TurnLimit.NONE;
+        }
+        boolean mayRun = (!primary.isSurging(now) || app.surgeLimit.hasRoom(app.running.size()))
+                && primary.requestRoom(running, now);
         return mayRun ? TurnLimit.NONE : TurnLimit.PRIMARY;
     }
 
@@ -103,7 +107,9 @@ public final class TurnLedger {
             stopRunning(openTurns.pollFirstEntry().getValue(), now);
         }
         running++;
-        Turn turn = new Turn(app, worker, now, replicas.reuseTime(isUnlimited, app.window, running));
+        app.surgeLimit.recordGrant(app.running.size() + 1, now);
+        boolean isTimed = primary.isSurging(now) && app.surgeLimit.isOnTrial() && !app.timeout.isLenient(now);
+        Turn turn = new Turn(app, worker, now, isTimed ? 0 : replicas.reuseTime(isUnlimited, app.window, running));
         openTurns.put(worker, turn);
         app.running.add(turn);
         appsInFlight.add(app);
@@ -139,6 +145,7 @@ public final class TurnLedger {
             resumeTimedOutTurns(app, now);
         }
         if (app.running.remove(turn)) {
+            app.surgeLimit.recordEnd(turn, primary.isSurging(now), now);
             running--;
         }
         // A turn that has timed out is in flight again, because its chunk may have committed only now.
@@ -150,14 +157,14 @@ public final class TurnLedger {
      * were counted as the application's.
      */
     private void resumeTimedOutTurns(AppTurns app, double now) {
-        double since = Math.max(app.resetAt, now - app.timeout.seconds(now));
+        double since = Math.max(app.resetAt, now - app.timeout.seconds(primary.isSurging(now), now));
         running -= app.running.size();
         app.running.clear();
         openTurns.values().stream()
                 .filter(turn -> turn.app() == app && turn.grantedAt() >= since)
                 .forEach(app.running::add);
         running += app.running.size();
-        primary.reset();
+        primary.forgetRecentCounts();
     }
 
     /** Ends a turn without its worker. The turn's length shows nothing then, because the worker may have exited. */
@@ -188,15 +195,16 @@ public final class TurnLedger {
 
     /** Ends the turns of workers that have been silent for too long. */
     public void expireTurns(double now) {
+        boolean isSurging = primary.isSurging(now);
         boolean areReplicasBusy = replicas.isBusy(now);
         for (AppTurns app : appsInFlight) {
             boolean mayHoldWorkers = app.isWaiting || isSaturated(now) || app.timeout.meanRunTime() == 0;
             if (mayHoldWorkers && !app.running.isEmpty() && (app.unapplied == 0 || !areReplicasBusy)) {
                 double silence = now - Math.max(app.grantedAt, app.endedAt);
                 app.timeout.recordStandstill(
-                        silence, now - app.running.getFirst().grantedAt(), now);
+                        silence, now - app.running.getFirst().grantedAt(), isSurging, now);
             }
-            double timeout = app.timeout.seconds(now);
+            double timeout = app.timeout.seconds(isSurging, now);
             while (!app.running.isEmpty() && now - app.running.getFirst().grantedAt() > timeout) {
                 stopRunning(app.running.getFirst(), now);
             }

@@ -6,6 +6,9 @@ package dev.freno.core.turn;
  * <p>A guess must not stop a job. If an app has stood still for silent workers, the guess becomes <em>lenient</em> for
  * twenty times as long: silent turns end soon, and the primary does not limit them. So wrong guesses cost a job only a
  * small share of its time, whatever its habits are.
+ *
+ * <p>During a {@link SessionSurge}, silent workers are more probably slow than idle. Unless the app has recently shown
+ * idle threads, the guess then waits longer, and is lenient only briefly, which shows whether workers return at all.
  */
 final class TurnTimeout {
     /** A turn times out after this multiple of the mean run time. */
@@ -17,6 +20,7 @@ final class TurnTimeout {
     /** The longest standstill for workers that do not report the ends of their turns, and the shortest for the others. */
     private static final double PATIENCE = 1.25;
 
+    private static final double PATIENCE_IN_SURGE = 4;
     private static final double LENIENCE_PER_STANDSTILL = 20;
 
     /** The weight of the latest turn in the mean run time. */
@@ -26,14 +30,23 @@ final class TurnTimeout {
     private boolean reportsEnds;
     private boolean hasOvershot;
     private double lenientUntil = Double.NEGATIVE_INFINITY;
+    private double idleThreadsSeenAt = Double.NEGATIVE_INFINITY;
 
     /** Returns 0 while no worker has ended a turn. */
     double meanRunTime() {
         return meanRunTime;
     }
 
-    /** @param isReported whether the worker has reported the end, and has not merely asked again */
-    void recordEnd(double runTime, boolean isReported) {
+    /**
+     * @param isReported whether the worker has reported the end, and has not merely asked again
+     * @param sinceGrant the time since the app's latest grant
+     */
+    void recordEnd(double runTime, boolean isReported, double sinceGrant, double now) {
+        if (runTime == sinceGrant && runTime > PATIENCE && !isLenient(now)) {
+            idleThreadsSeenAt = Double.NEGATIVE_INFINITY; // an idle thread returns only after a grant to another thread
+        } else if (isLenient(now - sinceGrant) && !isReported && sinceGrant < PATIENCE_IN_SURGE) {
+            idleThreadsSeenAt = now;
+        }
         if (meanRunTime == 0) {
             lenientUntil = Double.NEGATIVE_INFINITY; // the workers were slow, and not gone
         }
@@ -49,7 +62,13 @@ final class TurnTimeout {
      * @param seconds the time since a turn of the app began or ended
      * @param oldestRunTime for how long the app's oldest turn has run
      */
-    void recordStandstill(double seconds, double oldestRunTime, double now) {
+    void recordStandstill(double seconds, double oldestRunTime, boolean isSurging, double now) {
+        if (expectsSlowChunks(isSurging, now)) {
+            if (!reportsEnds && !isLenient(now) && seconds > PATIENCE && oldestRunTime > seconds(isSurging, now)) {
+                lenientUntil = now + PATIENCE;
+            }
+            return;
+        }
         boolean isInVain = oldestRunTime > strictTimeout() || (seconds > PATIENCE && !reportsEnds && !hasOvershot);
         if (isInVain && !isLenient(now)) {
             // Short standstills must first add up to a second, so that a slow chunk does not lift the primary's limit.
@@ -72,13 +91,23 @@ final class TurnTimeout {
         return now < lenientUntil || (meanRunTime == 0 && Double.isFinite(lenientUntil));
     }
 
-    double seconds(double now) {
-        return isLenient(now) ? MIN_TIMEOUT : strictTimeout();
+    double seconds(boolean isSurging, double now) {
+        if (isLenient(now)) {
+            return MIN_TIMEOUT;
+        }
+        if (!expectsSlowChunks(isSurging, now)) {
+            return strictTimeout();
+        }
+        return reportsEnds ? MAX_TIMEOUT : Math.clamp(MARGIN * meanRunTime, PATIENCE_IN_SURGE, MAX_TIMEOUT);
+    }
+
+    private boolean expectsSlowChunks(boolean isSurging, double now) {
+        return isSurging && now - idleThreadsSeenAt > LENIENCE_PER_STANDSTILL * PATIENCE;
     }
 
     /** Returns for how long a turn usually runs before it ends or times out. */
     double expectedRunTime(double now) {
-        double timeout = seconds(now);
+        double timeout = seconds(false, now);
         return meanRunTime == 0 ? timeout : Math.min(meanRunTime, timeout);
     }
 

@@ -32,7 +32,7 @@ class OverloadSimulationTest {
                     scene.accept(store);
                 })
                 .show("chunks in overload", run -> run.chunksInOverload.getAverage())
-                .show("wait", run -> run.primary.longestWait());
+                .assertAtMost("wait", run -> run.primary.longestWait(), 1);
     }
 
     @ParameterizedTest
@@ -92,7 +92,7 @@ class OverloadSimulationTest {
     @ParameterizedTest
     @CsvSource({"WAIT", "BLOCK"})
     void jobRegainsItsSpeedAfterAStall(Gate gate) {
-        assertLagAndSpeed(1, 0, store -> {
+        assertLagAndSpeed(1, 0.9, store -> {
             addJob(store, gate, 16, 0.16);
             store.primary = new SimulatedPrimary(store.time);
             store.primary.diskShareOfChunk = 0.001;
@@ -117,7 +117,7 @@ class OverloadSimulationTest {
             """)
     void applicationThatIsOnlyBusierSlowsAJobBriefly(
             int workers, int idleThreads, int batch, boolean hasNewWorkers, double from) {
-        assertLagAndSpeed(1, 0, store -> {
+        assertLagAndSpeed(1, 0.65, store -> {
             SimulatedApp app = addJob(store, Gate.WAIT, workers, 0.05);
             app.reusesTurns = false;
             app.idleThreads = idleThreads;

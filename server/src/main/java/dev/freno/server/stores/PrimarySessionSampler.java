@@ -20,7 +20,8 @@ final class PrimarySessionSampler {
     /** The server lists all its sessions for a count, so with thousands of sessions, the counts are further apart. */
     private static final int PAUSE_PER_QUERY_TIME = 10;
 
-    private static final long RETRY_NANOS = Duration.ofMinutes(1).toNanos();
+    /** A count also fails if an overloaded primary is too slow for it, so the pauses reach this length only gradually. */
+    private static final long MAX_RETRY_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final LiveStore live;
     private final ProbeIntervals intervals;
@@ -60,7 +61,7 @@ final class PrimarySessionSampler {
     void recordCount(OptionalInt sessions, long askedNanos, long nowNanos) {
         countedNanos = askedNanos;
         busyPauseNanos = sessions.isEmpty()
-                ? RETRY_NANOS
+                ? Math.clamp(2 * busyPauseNanos, IDLE_NANOS, MAX_RETRY_NANOS)
                 : Math.clamp(PAUSE_PER_QUERY_TIME * (nowNanos - askedNanos), BUSY_NANOS, IDLE_NANOS);
         sessions.ifPresent(count -> live.turns().recordActiveSessions(count, chunksBefore, nowNanos));
     }

@@ -25,6 +25,9 @@ public final class AppTurns {
     /** The time that a replica needs for one turn. Other writes only add to a delay, so this is the lowest value. */
     double turnCost = Double.POSITIVE_INFINITY;
 
+    /** For how long a turn can be reused without a queue on the replicas, judged by the latest applied turns. */
+    double provenReuse;
+
     double grantedAt = Double.NEGATIVE_INFINITY;
     double endedAt = Double.NEGATIVE_INFINITY;
     /** When a worker last asked or waited for a turn, or ended one. */
@@ -81,7 +84,25 @@ public final class AppTurns {
         activeAt = now;
     }
 
+    /**
+     * Lengthens the reuse by the factor by which the delay of a turn could have been longer, or shortens it. For example,
+     * a row of 2 ms that is applied within 0.05 s proves a reuse of 11 ms, and the next turn one of 73 ms.
+     *
+     * @param workTime for how long the turn's worker has written
+     */
+    void recordDelay(double workTime, double delay, double threshold) {
+        double factor = Math.max(0, Shares.APP_HEADROOM * threshold / delay - 1);
+        if (factor >= 1) {
+            provenReuse = Math.max(provenReuse, factor * workTime);
+        } else if (window.size() < 4 * Window.INITIAL_SIZE) { // a larger window can shrink instead
+            provenReuse = Math.min(provenReuse, factor * workTime);
+        }
+    }
+
     void reset(double now) {
+        if (now - activeAt > IDLE_SECONDS) {
+            provenReuse = 0; // a loop over rows keeps its reuse while it fetches the next page
+        }
         window = new Window();
         surgeLimit = new SurgeLimit();
         turnCost = Double.POSITIVE_INFINITY;

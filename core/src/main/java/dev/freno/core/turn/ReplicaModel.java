@@ -13,9 +13,6 @@ final class ReplicaModel {
     /** The turns of an app that is held back divide that share, but by no more than this, or loops over rows would crawl. */
     private static final int MAX_REUSE_DIVISOR = 2;
 
-    /** The reuse time for each turn that a window has grown by, since a small window shows that turns are costly. */
-    private static final double REUSE_PER_TURN = 0.001;
-
     private UsualDelay usualDelay = new UsualDelay();
     private boolean isMeasured;
     private double lag;
@@ -114,15 +111,12 @@ final class ReplicaModel {
      *
      * @param isUnlimited whether nothing has recently held the app back
      */
-    double reuseTime(boolean isUnlimited, Window window, int running) {
+    double reuseTime(boolean isUnlimited, double provenReuse, int running) {
         if (!isMeasured) {
             return isUnlimited ? MAX_REUSE : REUSE_OF_ROOM / MAX_REUSE_DIVISOR;
         }
         int divisor = isUnlimited ? 1 : Math.min(running, MAX_REUSE_DIVISOR);
         double byBacklog = Math.min(MAX_REUSE, REUSE_OF_ROOM * threshold / divisor) * (1 - backlogFill);
-        // A distant replica needs a large window even for costly turns, so the turns in transit do not count.
-        double queuedTurns = (window.steadySize() - Window.INITIAL_SIZE) * Math.max(0, 1 - usualDelay() / threshold);
-        double byWindow = isUnlimited ? MAX_REUSE : REUSE_PER_TURN * queuedTurns;
-        return Math.max(0, Math.min(Math.min(byBacklog, byWindow), threshold - lag));
+        return Math.max(0, Math.min(isUnlimited ? byBacklog : Math.min(byBacklog, provenReuse), threshold - lag));
     }
 }

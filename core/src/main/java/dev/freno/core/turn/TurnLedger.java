@@ -47,7 +47,11 @@ public final class TurnLedger {
     private double normalPriorityWaitedAt = Double.NEGATIVE_INFINITY;
 
     /** An ended turn, and its place among the unapplied turns of its app and of the store at its end. */
-    private record EndedTurn(Turn turn, double endedAt, double chunkTime, int placeInApp, int placeInStore) {}
+    private record EndedTurn(Turn turn, double endedAt, double chunkTime, int placeInApp, int placeInStore) {
+        double workTime() {
+            return Math.min(endedAt - turn.grantedAt(), turn.reuseTime()) + chunkTime;
+        }
+    }
 
     /** Returns what keeps a waiting worker of the app from a turn, and records that demand. */
     public TurnLimit requestRoom(AppTurns app, double now) {
@@ -109,7 +113,7 @@ public final class TurnLedger {
         running++;
         app.surgeLimit.recordGrant(app.running.size() + 1, now);
         boolean isTimed = primary.isSurging(now) && app.surgeLimit.isOnTrial() && !app.timeout.isLenient(now);
-        Turn turn = new Turn(app, worker, now, isTimed ? 0 : replicas.reuseTime(isUnlimited, app.window, running));
+        Turn turn = new Turn(app, worker, now, isTimed ? 0 : replicas.reuseTime(isUnlimited, app.provenReuse, running));
         openTurns.put(worker, turn);
         app.running.add(turn);
         appsInFlight.add(app);
@@ -271,6 +275,8 @@ public final class TurnLedger {
             Applied measured = measure(turns, app.inFlight(), turns.getLast().placeInApp, now);
             Target target = replicas.target(shares.headroomOf(app));
             app.window.adjust(measured, target, replicas.delayByBacklog(measured.runTime()), now);
+            double workTime = turns.stream().mapToDouble(EndedTurn::workTime).min().orElseThrow();
+            app.recordDelay(workTime, Math.max(measured.delay(), replicas.delayByBacklog(0)), target.threshold());
             app.turnCost = Math.min(app.turnCost, measured.delay() / Math.max(1, measured.queued() - 1));
         });
         Applied all = measure(applied, inFlight() + applied.size(), applied.getLast().placeInStore, now);

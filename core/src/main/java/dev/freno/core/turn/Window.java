@@ -24,14 +24,10 @@ final class Window {
     /** Equal chunks vary in duration, so a chunk that takes up to 50 % longer than usual still counts as one turn. */
     private static final double CHUNK_TOLERANCE = 1.5;
 
-    /** The rounds that the {@link #steadySize} needs to follow a larger window. */
-    private static final double STEADY_ROUNDS = 16;
-
     private final Pacer pacer = new Pacer();
 
     private Mode mode = Mode.STARTING;
     private double size = INITIAL_SIZE;
-    private double steadySize = INITIAL_SIZE;
     private double targetDelay;
     /** The chunk time with which the window has reached its size. */
     private double provenChunkTime;
@@ -74,14 +70,6 @@ final class Window {
 
     double size() {
         return size;
-    }
-
-    /**
-     * Returns a size that falls with the window, but rises slowly. If a larger window also lengthened the reuse of each
-     * turn at once, the work in flight would grow with the square of the window.
-     */
-    double steadySize() {
-        return steadySize;
     }
 
     /** Returns 0 until a turn has been applied. */
@@ -128,8 +116,6 @@ final class Window {
 
         double rate = isLong && delayByBacklog == 0 ? applied.rateWithoutBacklog() : applied.queued / delay;
         size = Math.max(1, nextSize(applied, rate, delay, target, hasCaughtUp));
-        steadySize =
-                Math.min(size, steadySize + (size - steadySize) * Math.min(1, applied.turns / size) / STEADY_ROUNDS);
 
         double roundTime =
                 mode == Mode.STARTING ? applied.runTime / MAX_GROWTH : applied.runTime + Math.min(delay, targetDelay);

@@ -141,7 +141,9 @@ final class SimulatedApp {
         timeWorked += duration + computeTime + LOOP_TIME;
         store.write(this, duration, sizes.bytesOf(time.now, chunks++), () -> {
             double pauseTime = pause.applyAsDouble(time.now);
-            if (gate == Gate.BLOCK && time.now + pauseTime >= reusableUntil) {
+            // In a tight loop, a client ends its turn with its next request, unless the block was slow.
+            boolean isTightLoop = reusesTurns && computeTime + pauseTime == 0;
+            if (gate == Gate.BLOCK && time.now + pauseTime >= reusableUntil + (isTightLoop ? 0.2 : 0)) {
                 store.reportDone(worker);
             }
             time.after(time.jitter(computeTime + LOOP_TIME, 0.2) + pauseTime, () -> {

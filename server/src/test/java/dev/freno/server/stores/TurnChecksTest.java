@@ -165,11 +165,11 @@ class TurnChecksTest {
     }
 
     @Test
-    void reuseGrowsFromNothingWhileTheWorkerIsNotHeld() {
-        assertThat(loopOverRows(60).stream().distinct())
-                .hasSizeGreaterThan(2)
-                .startsWith(0)
-                .endsWith(150);
+    void reuseStartsFromNothingAndOutlastsAShortPause() {
+        // Each page of single rows began with a request for each row.
+        assertThat(loopOverRows(4)).startsWith(0).endsWith(150);
+        advance(1200);
+        assertThat(loopOverRows(1)).containsExactly(150);
     }
 
     @Test

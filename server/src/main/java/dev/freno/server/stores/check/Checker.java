@@ -182,6 +182,12 @@ public final class Checker {
                 && request.findExemption(group.rules(), now.epochMillis()) == null;
     }
 
+    /** Returns whether a throttle withholds the app's turns, at least for a part of the time. */
+    boolean isThrottled(CheckRequest request) {
+        var throttle = request.findThrottle(group.rules(), now().epochMillis());
+        return throttle != null && throttle.ratio() > 0;
+    }
+
     /**
      * Returns whether a plain check takes a turn, because its store names the app in {@code TurnApps}. As in a rule,
      * {@code batch} includes {@code batch:archive}.

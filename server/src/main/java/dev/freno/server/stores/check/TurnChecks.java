@@ -40,6 +40,9 @@ public final class TurnChecks implements AutoCloseable {
      */
     private static final long THROTTLE_PERIOD_NANOS = Duration.ofSeconds(4).toNanos();
 
+    /** A ratio of 0.95 leaves an app 200 ms of each period, which a fully reused turn would almost double. */
+    private static final int THROTTLED_REUSE_MILLIS = 20;
+
     private final Checker checker;
     private final WaitingChecks waitingChecks;
     private final ScheduledExecutorService thread;
@@ -121,8 +124,14 @@ public final class TurnChecks implements AutoCloseable {
                         cancelActionReceiver.accept(
                                 () -> answer.complete(new TurnAnswer.Plain(new CheckVerdict.NoLeader())));
                     }
-                    return answer;
+                    return checker.isThrottled(check) ? answer.thenApply(TurnChecks::shortenReuse) : answer;
                 });
+    }
+
+    private static TurnAnswer shortenReuse(TurnAnswer answer) {
+        return answer instanceof TurnAnswer.Granted(CheckVerdict verdict, int reuseMillis)
+                ? new TurnAnswer.Granted(verdict, Math.min(reuseMillis, THROTTLED_REUSE_MILLIS))
+                : answer;
     }
 
     private void startTimer(LiveStore store) {

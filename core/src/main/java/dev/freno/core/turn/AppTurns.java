@@ -57,7 +57,8 @@ public final class AppTurns {
 
     /**
      * Returns whether a request after a pause may come from another job, with heavier chunks. A reset costs speed, so an
-     * app that pauses often is reset only now and then.
+     * app that pauses often is reset only now and then. Scenes: {@code jobThatPausesBetweenBatchesIsNotSlowed} and
+     * {@code nextJobOfAnAppDoesNotInheritTheLimitsOfLighterChunks}.
      */
     boolean mayBeNewJob(double usualDelay, double now) {
         return now - activeAt > Math.max(IDLE_SECONDS, roundTime(usualDelay)) || isResetDueAfterPause(usualDelay, now);
@@ -87,6 +88,7 @@ public final class AppTurns {
     /**
      * Lengthens the reuse by the factor by which the delay of a turn could have been longer, or shortens it. For example,
      * a row of 2 ms that is applied within 0.05 s proves a reuse of 11 ms, and the next turn one of 73 ms.
+     * Scenes: {@code pagesOfSingleRowsHardlyAsk} and {@code reusedTurnCoversNoMoreChunksThanTheReplicaBears}.
      *
      * @param workTime for how long the turn's worker has written
      */

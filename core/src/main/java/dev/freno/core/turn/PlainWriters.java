@@ -3,13 +3,13 @@ package dev.freno.core.turn;
 /**
  * Keeps apps with turns from starving beside clients that send plain checks. Such clients drive the lag far above the
  * windows' targets, which shrinks all windows, so an app may then exceed its window and the backlog's limit.
+ * Scene: {@code appWithTurnsIsNotStarvedByPlainWriters}.
  */
 final class PlainWriters {
     /** The share of the threshold from which a lag counts as an overshoot. Windows keep the lag below it. */
     private static final double OVERSHOOT = 0.66;
 
     private double allowedAt = Double.NEGATIVE_INFINITY;
-    private double overshootAt = Double.NEGATIVE_INFINITY;
     private double matchUntil = Double.NEGATIVE_INFINITY;
     private double peakLag;
     private double previousPeakLag;
@@ -24,15 +24,15 @@ final class PlainWriters {
             previousPeakLag = 0;
             return;
         }
-        if (now - overshootAt >= threshold / 4) {
+        double until = now + 2 * threshold;
+        if (until - matchUntil >= threshold / 4) {
             // A new overshoot begins. Its peak is not known yet, so the previous peak serves as an estimate.
             previousPeakLag = now < matchUntil ? peakLag : 0;
             peakLag = 0;
             turnsBeforePeak = inFlight;
         }
         peakLag = Math.max(peakLag, lag);
-        overshootAt = now;
-        matchUntil = now + 2 * threshold;
+        matchUntil = until;
     }
 
     /**

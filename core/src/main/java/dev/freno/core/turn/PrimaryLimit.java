@@ -22,7 +22,6 @@ final class PrimaryLimit {
     private double rest;
     private double overloadAt = Double.NEGATIVE_INFINITY;
     private double countedAt = Double.NEGATIVE_INFINITY;
-    private int mostRunning;
     private boolean hasHeldWorkers;
 
     /** Returns whether another turn may run. A refusal is recorded, because only a limit that is reached may grow. */
@@ -45,22 +44,20 @@ final class PrimaryLimit {
             turns = Math.clamp(running, 1, turns);
         }
         countedAt = now;
-        mostRunning = Math.max(mostRunning, running);
         State state = application.record(sessions, isAtFloor);
         if (state == State.UNCERTAIN) {
             return;
         }
         if (state == State.OVERLOADED) {
-            halve(now);
+            halve(running, now);
         } else if (now >= overloadAt + rest) {
             grow();
         }
-        mostRunning = 0;
         hasHeldWorkers = false;
     }
 
-    private void halve(double now) {
-        int fewer = Math.max(1, Math.min(turns, mostRunning) / 2);
+    private void halve(int running, double now) {
+        int fewer = Math.max(1, Math.min(turns, running) / 2);
         if (turns == 1) {
             rest = Math.max(rest, MIN_REST);
         } else if (fewer == 1) {

@@ -10,21 +10,22 @@ final class ReplicaModel {
     /** A turn is reused for only this share of the room below the threshold, because its next chunks may be heavy. */
     private static final double REUSE_OF_ROOM = 0.05;
 
-    /** The turns of an app that is held back divide that share, but by no more than this, or loops over rows would crawl. */
+    /** Several workers that are held back divide that share. Scene: {@code wideTableAfterANarrowOneOvershootsLittle}. */
     private static final int MAX_REUSE_DIVISOR = 2;
 
+    /** Measured from the ends of turns, because a store without byte counts has no backlog to take it from. */
     private UsualDelay usualDelay = new UsualDelay();
-    private boolean isMeasured;
+
     private double lag;
+    /** 0 while no replica is measured. */
     private double threshold;
+
     private double backlogFill;
     private double appliedAt;
     private double peakQueueTime;
-    private double busyUntil = Double.NEGATIVE_INFINITY;
     private double drainUntil = Double.NEGATIVE_INFINITY;
 
     void recordLag(double latestLag, double lagThreshold, double fill) {
-        isMeasured = true;
         lag = latestLag;
         threshold = lagThreshold;
         backlogFill = fill;
@@ -32,7 +33,7 @@ final class ReplicaModel {
     }
 
     void recordNoReplicas() {
-        isMeasured = false;
+        threshold = 0;
     }
 
     /**
@@ -47,13 +48,7 @@ final class ReplicaModel {
         if (isSaturated) {
             drainUntil = Math.max(drainUntil, now + drainTime);
         }
-        busyUntil =
-                target(0).extendBusyPeriod(busyUntil, isBusy(now) ? Math.max(delay, delayByBacklog(0)) : delay, now);
         return usualDelay.seconds() - before > Shares.APP_HEADROOM * threshold;
-    }
-
-    void recordAllTurnsApplied(double now) {
-        drainUntil = Math.min(drainUntil, now + Pacer.MAX_IDLE_PAUSE);
     }
 
     /** The usual delay includes the time to apply one chunk, so it does not hold for the next job. */
@@ -64,16 +59,11 @@ final class ReplicaModel {
     }
 
     boolean isMeasured() {
-        return isMeasured;
+        return threshold > 0;
     }
 
     boolean hasRoom(double now) {
         return backlogFill < 1 && now >= drainUntil;
-    }
-
-    /** Returns whether turns have recently had to queue on a replica. */
-    boolean isBusy(double now) {
-        return now < busyUntil;
     }
 
     /**
@@ -109,11 +99,12 @@ final class ReplicaModel {
      * Returns for how long a worker may start further chunks without asking again. The lag is certain to stay within
      * the threshold for that long.
      *
-     * @param isUnlimited whether nothing has recently held the app back
+     * @param isUnlimited whether nothing has recently held the app back. The app then needs no proven reuse, which the
+     *     delay of a distant replica would never give
      */
     double reuseTime(boolean isUnlimited, double provenReuse, int running) {
-        if (!isMeasured) {
-            return isUnlimited ? MAX_REUSE : REUSE_OF_ROOM / MAX_REUSE_DIVISOR;
+        if (!isMeasured()) {
+            return isUnlimited ? MAX_REUSE : REUSE_OF_ROOM;
         }
         int divisor = isUnlimited ? 1 : Math.min(running, MAX_REUSE_DIVISOR);
         double byBacklog = Math.min(MAX_REUSE, REUSE_OF_ROOM * threshold / divisor) * (1 - backlogFill);

@@ -5,11 +5,10 @@ import java.util.Collection;
 /**
  * Divides the replicas' time between apps, by giving their windows different {@linkplain Target targets}. The primary
  * does not count bytes for each app, so an app's work is estimated from the duration of its turns.
+ * Scene: {@code appsWithShortAndLongChunksShareTheReplicaEvenly}.
  */
 final class Shares {
     static final double APP_HEADROOM = 0.33;
-
-    private static final double LOW_PRIORITY_HEADROOM = 0.2;
 
     /** Above the target of any app, so the store's window matters only if even one turn for each app is too much. */
     static final double STORE_HEADROOM = 0.5;
@@ -38,7 +37,7 @@ final class Shares {
     /** An app with less work in flight than the average gets a higher target, so its window grows while others shrink. */
     double headroomOf(AppTurns app) {
         double bias = Math.clamp(Math.sqrt(averageWorkInFlight / workInFlight(app)), 1 / MAX_BIAS, MAX_BIAS);
-        return app.isLowPriority ? LOW_PRIORITY_HEADROOM : APP_HEADROOM * bias;
+        return APP_HEADROOM * (app.isLowPriority ? 1 / MAX_BIAS : bias);
     }
 
     private double workInFlight(AppTurns app) {

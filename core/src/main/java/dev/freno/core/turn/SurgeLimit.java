@@ -8,6 +8,7 @@ import dev.freno.core.turn.AppTurns.Turn;
  *
  * <p>The limit starts at one turn, and doubles after each sample of chunks that are no slower than the best sample,
  * which may be from before the surge. After a slower sample, the app rests at one turn, and then starts anew.
+ * Scenes: {@code OverloadSimulationTest}.
  */
 final class SurgeLimit {
     /** Each running turn may slow the chunks by this share. Beside an exhausted pool of 16, a turn slows them by 0.06. */

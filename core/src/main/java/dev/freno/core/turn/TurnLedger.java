@@ -42,7 +42,6 @@ public final class TurnLedger {
     private Window storeWindow = new Window();
 
     private int running;
-    private double grantedAt = Double.NEGATIVE_INFINITY;
     private double waitedForReplicasAt = Double.NEGATIVE_INFINITY;
     private double normalPriorityWaitedAt = Double.NEGATIVE_INFINITY;
 
@@ -93,7 +92,7 @@ public final class TurnLedger {
         List.copyOf(app.running).forEach(turn -> stopRunning(turn, now));
         app.reset(now);
         replicas.forgetUsualDelayIfIdle(now);
-        if (inFlight() == app.inFlight() && now - grantedAt > AppTurns.IDLE_SECONDS) {
+        if (inFlight() == app.inFlight() && now - app.grantedAt > AppTurns.IDLE_SECONDS) {
             storeWindow = new Window();
             primary.reset();
         }
@@ -121,7 +120,6 @@ public final class TurnLedger {
         storeWindow.recordGrant(now);
 
         app.grantedAt = now;
-        grantedAt = now;
         return turn.reuseTime();
     }
 
@@ -138,6 +136,7 @@ public final class TurnLedger {
         AppTurns app = turn.app();
         // After a pause, the threads of a pool may be starting a job with heavier chunks. A reset costs speed, so it
         // applies only if the replicas had limited the earlier job.
+        // Scene: nextJobOnTheSameThreadsStartsWithASmallWindow.
         boolean wasIdle = !isReported && !app.running.contains(turn);
         if (wasIdle && isSaturated(app.grantedAt) && app.isResetDueAfterPause(replicas.usualDelay(), now)) {
             resetApp(app, now);
@@ -158,7 +157,7 @@ public final class TurnLedger {
 
     /**
      * Corrects the guess that an app's workers never end their turns: they are only slow. Their sessions on the primary
-     * were counted as the application's.
+     * were counted as the application's. Scene: {@code slowQueriesOfAJobAreNotTakenForTheApplicationsSessions}.
      */
     private void resumeTimedOutTurns(AppTurns app, double now) {
         double since = Math.max(app.resetAt, now - app.timeout.seconds(primary.isSurging(now), now));
@@ -200,7 +199,8 @@ public final class TurnLedger {
     /** Ends the turns of workers that have been silent for too long. */
     public void expireTurns(double now) {
         boolean isSurging = primary.isSurging(now);
-        boolean areReplicasBusy = replicas.isBusy(now);
+        boolean areReplicasBusy =
+                storeWindow.isHolding(now) || replicas.target(0).showsQueue(replicas.lag());
         for (AppTurns app : appsInFlight) {
             boolean mayHoldWorkers = app.isWaiting || isSaturated(now) || app.timeout.meanRunTime() == 0;
             if (mayHoldWorkers && !app.running.isEmpty() && (app.unapplied == 0 || !areReplicasBusy)) {
@@ -249,9 +249,6 @@ public final class TurnLedger {
                 app.timeout.recordOvershoot();
             }
         }
-        if (unapplied.isEmpty()) {
-            replicas.recordAllTurnsApplied(now);
-        }
     }
 
     private boolean isSaturated(double now) {
@@ -275,7 +272,8 @@ public final class TurnLedger {
             Applied measured = measure(turns, app.inFlight(), turns.getLast().placeInApp, now);
             Target target = replicas.target(shares.headroomOf(app));
             app.window.adjust(measured, target, replicas.delayByBacklog(measured.runTime()), now);
-            double workTime = turns.stream().mapToDouble(EndedTurn::workTime).min().orElseThrow();
+            double workTime =
+                    turns.stream().mapToDouble(EndedTurn::workTime).min().orElseThrow();
             app.recordDelay(workTime, Math.max(measured.delay(), replicas.delayByBacklog(0)), target.threshold());
             app.turnCost = Math.min(app.turnCost, measured.delay() / Math.max(1, measured.queued() - 1));
         });

@@ -5,10 +5,11 @@ package dev.freno.core.turn;
  *
  * <p>A guess must not stop a job. If an app has stood still for silent workers, the guess becomes <em>lenient</em> for
  * twenty times as long: silent turns end soon, and the primary does not limit them. So wrong guesses cost a job only a
- * small share of its time, whatever its habits are.
+ * small share of its time, whatever its habits are. Scenes: {@code WorkerHabitsTest}.
  *
  * <p>During a {@link SessionSurge}, silent workers are more probably slow than idle. Unless the app has recently shown
  * idle threads, the guess then waits longer, and is lenient only briefly, which shows whether workers return at all.
+ * Scene: {@code applicationCatchesUpAfterAStall}.
  */
 final class TurnTimeout {
     /** A turn times out after this multiple of the mean run time. */
@@ -28,7 +29,9 @@ final class TurnTimeout {
 
     private double meanRunTime;
     private boolean reportsEnds;
-    private boolean hasOvershot;
+    /** Whether silent workers have turned out to be at work, so that only their timeout counts as a standstill. */
+    private boolean wereAtWork;
+
     private double lenientUntil = Double.NEGATIVE_INFINITY;
     private double idleThreadsSeenAt = Double.NEGATIVE_INFINITY;
 
@@ -42,8 +45,11 @@ final class TurnTimeout {
      * @param sinceGrant the time since the app's latest grant
      */
     void recordEnd(double runTime, boolean isReported, double sinceGrant, double now) {
-        if (runTime == sinceGrant && runTime > PATIENCE && !isLenient(now)) {
-            idleThreadsSeenAt = Double.NEGATIVE_INFINITY; // an idle thread returns only after a grant to another thread
+        // An idle thread returns only after a grant to another thread. Short chunks prove little: a batch may be
+        // ending.
+        if (runTime == sinceGrant && runTime > PATIENCE / 2 && !isLenient(now)) {
+            idleThreadsSeenAt = Double.NEGATIVE_INFINITY;
+            wereAtWork = true;
         } else if (isLenient(now - sinceGrant) && !isReported && sinceGrant < PATIENCE_IN_SURGE) {
             idleThreadsSeenAt = now;
         }
@@ -69,20 +75,23 @@ final class TurnTimeout {
             }
             return;
         }
-        boolean isInVain = oldestRunTime > strictTimeout() || (seconds > PATIENCE && !reportsEnds && !hasOvershot);
+        boolean isInVain = oldestRunTime > strictTimeout() || (seconds > PATIENCE && !reportsEnds && !wereAtWork);
         if (isInVain && !isLenient(now)) {
             // Short standstills must first add up to a second, so that a slow chunk does not lift the primary's limit.
             double from = seconds > PATIENCE ? now : Math.max(lenientUntil, now - LENIENCE_PER_STANDSTILL);
             lenientUntil = from + LENIENCE_PER_STANDSTILL * seconds;
-            hasOvershot = false;
+            wereAtWork = false;
         }
     }
 
-    /** Ends the lenience, because the replicas have not kept up. The silent workers were probably at work. */
+    /**
+     * Ends the lenience, because the replicas have not kept up. The silent workers were probably at work.
+     * Scene: {@code chunksOfSeveralSecondsSettleBelowAHighThreshold}.
+     */
     void recordOvershoot() {
         if (meanRunTime > 0) {
             lenientUntil = Double.NEGATIVE_INFINITY;
-            hasOvershot = true;
+            wereAtWork = true;
         }
     }
 

@@ -11,7 +11,8 @@
  *       all turns while the backlog is too large, and sets the time for which a turn is reused.
  *   <li>A {@code Window} limits the turns in flight, so that their delay stays at a {@code Target}.
  *   <li>A {@code Pacer} spreads a window's grants over time.
- *   <li>{@code PrimaryLimit} limits the turns that run at once, by the {@code ApplicationSessions}.
+ *   <li>{@code PrimaryLimit} limits the turns that run at once, by the {@code ApplicationSessions}. An exhausted pool
+ *       shows no further sessions, so during a {@code SessionSurge}, each app's {@code SurgeLimit} applies, too.
  *   <li>{@code TurnTimeout} has the guesses about workers that do not end their turns.
  *   <li>{@code Shares} divides the replicas' time between apps, and {@code PlainWriters} leaves them a part of it beside
  *       clients that take no turns.
@@ -23,8 +24,8 @@
  * replica has applied an earlier turn. If the chunks then become ten times as large, the backlog holds the workers
  * until the window has shrunk.
  *
- * <p>After a change, run {@code TurnSimulationTest}, {@code BacklogSimulationTest} and {@code WorkerHabitsTest}, and
- * then {@code freno bench workers}.
+ * <p>Each special rule names the <em>scene</em> that needs it: a test of the simulator, and its rows in
+ * {@code scenes.txt}. After a change, update that table as {@code TESTING.md} describes, and run {@code freno bench workers}.
  */
 @NullMarked
 package dev.freno.core.turn;

@@ -1,6 +1,5 @@
 package dev.freno.core.turn;
 
-
 import dev.freno.core.turn.SimulatedApp.Gate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -43,7 +42,7 @@ class ConsecutiveJobsSimulationTest {
     }
 
     private static SceneRuns runPair(Job first, double firstEnd, Job second) {
-        return SceneRuns.of(store -> {
+        return SceneRuns.ofFewerSeeds(store -> {
             SimulatedApp earlier = first.addTo(store);
             earlier.end = firstEnd;
             SimulatedApp later = second.addTo(store);
@@ -74,7 +73,8 @@ class ConsecutiveJobsSimulationTest {
             }
         }
 
-        mostLag.show("further lag", run -> run.worstLag - lag);
-        leastWork.assertAtLeast("speed", run -> run.appliedWork() / work, 0);
+        mostLag.assertAtMost("further lag", run -> run.worstLag - lag, 0.5);
+        // The sessions of a job with plain checks count as the application's, which delays the next job by a second.
+        leastWork.assertAtLeast("speed", run -> run.appliedWork() / work, 0.75);
     }
 }

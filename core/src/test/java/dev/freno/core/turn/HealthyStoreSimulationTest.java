@@ -22,17 +22,17 @@ class HealthyStoreSimulationTest {
     }
 
     /** The time is that from a worker's request until its chunk has ended, relative to the chunk alone. */
-    private static SceneRuns measureCost(Consumer<SimulatedStore> scene) {
-        return SceneRuns.of(scene)
-                .show("time", run -> 1 + run.lastApp().timeWaited / run.lastApp().timeWorked)
-                .show("requests a chunk", run -> (double) run.requests / run.lastApp().chunks)
-                .show("refusals", run -> run.refusals);
+    private static void assertCost(double maxTime, double maxRequests, Consumer<SimulatedStore> scene) {
+        SceneRuns.of(scene)
+                .assertAtMost("time", run -> 1 + run.lastApp().timeWaited / run.lastApp().timeWorked, maxTime)
+                .assertAtMost("requests a chunk", run -> (double) run.requests / run.lastApp().chunks, maxRequests)
+                .assertAtMost("refusals", run -> run.refusals, 0);
     }
 
     @ParameterizedTest
     @CsvSource({"BLOCK, 1.2", "WAIT, 1.2", "BLOCK, 0.3", "BLOCK, 5"})
     void pagesOfSingleRowsHardlyAsk(Gate gate, double fetchTime) {
-        measureCost(store -> {
+        assertCost(fetchTime < AppTurns.IDLE_SECONDS ? 1.1 : 1.4, 0.1, store -> {
             SimulatedApp app = addJob(store, gate, 1, 0.0005, 200);
             app.pause = _ -> app.chunks % 200 == 0 ? fetchTime : 0;
         });
@@ -41,7 +41,7 @@ class HealthyStoreSimulationTest {
     @ParameterizedTest
     @CsvSource({"1, 0.001", "1, 0.02", "8, 0.001", "16, 0.02"})
     void shortJobSoonReachesItsFullSpeed(int workers, double chunk) {
-        measureCost(store -> {
+        assertCost(1.3, chunk < 0.01 ? 0.1 : 0.6, store -> {
             addJob(store, Gate.WAIT, workers, chunk, 2e3);
             store.seconds = 3;
         });
@@ -50,7 +50,7 @@ class HealthyStoreSimulationTest {
     @ParameterizedTest
     @CsvSource({"0.3, 0", "0, 0.6"})
     void loopOverRowsHardlyAsksBesideAReplicaThatReportsLate(double step, double distance) {
-        measureCost(store -> {
+        assertCost(1.3, 0.1, store -> {
             addJob(store, Gate.WAIT, 1, 0.0005, 200);
             store.replicaStep = step;
             store.distance = _ -> distance;
@@ -60,12 +60,11 @@ class HealthyStoreSimulationTest {
     @ParameterizedTest
     @CsvSource({"0.02, 0.05", "0.07, 0"})
     void clientThatRestsAfterARefusalIsNotRefused(double chunk, double computeTime) {
-        measureCost(store -> {
-                    SimulatedApp app = addJob(store, Gate.GEM, 1, chunk, 1.8e6);
-                    app.computeTime = computeTime;
-                    app.restAfterRefusal = 10;
-                })
-                .assertAtMost("most refusals", run -> run.refusals, 0);
+        assertCost(1.1, 1.1, store -> {
+            SimulatedApp app = addJob(store, Gate.GEM, 1, chunk, 1.8e6);
+            app.computeTime = computeTime;
+            app.restAfterRefusal = 10;
+        });
     }
 
     @Test
@@ -75,6 +74,6 @@ class HealthyStoreSimulationTest {
                     store.addIdlePoller();
                 })
                 .show("queries a second", run -> run.primaryQueries / run.seconds)
-                .show("refusals", run -> run.refusals);
+                .assertAtMost("refusals", run -> run.refusals, 0);
     }
 }

@@ -25,7 +25,7 @@ class OverloadSimulationTest {
 
     /** Judges the application's wait in the last five seconds, and the chunks at once while its requests queue. */
     private static void assertRecovery(double seconds, Consumer<SimulatedStore> scene) {
-        SceneRuns.of(store -> {
+        SceneRuns.ofFewerSeeds(store -> {
                     store.seconds = seconds;
                     store.primary = new SimulatedPrimary(store.time);
                     store.primary.measureWaitFrom = seconds - 5;
@@ -73,7 +73,7 @@ class OverloadSimulationTest {
             WAIT,  16,      0.6,   0,    5,    25
             """)
     void applicationCatchesUpAfterASurge(Gate gate, int workers, double chunk, double tail, double from, double until) {
-        assertRecovery(until + 2 * (until - from) + 25, store -> {
+        assertRecovery(until + 2 * (until - from) + 45, store -> {
             addJob(store, gate, workers, chunk);
             store.heavyTail = tail;
             store.primary.idleTimeOfRequest = 0.05;

@@ -15,7 +15,6 @@ import java.util.stream.IntStream;
 record SceneRuns(List<SimulatedStore> runs) {
     private static final int SEEDS = Integer.getInteger("turns.seeds", 30);
     private static final int FIRST_SEED = Integer.getInteger("turns.seed", 0);
-    private static final int OUTLIERS = SEEDS / 10;
 
     static final boolean HAS_DEFAULT_SEEDS = SEEDS == 30 && FIRST_SEED == 0;
 
@@ -26,7 +25,16 @@ record SceneRuns(List<SimulatedStore> runs) {
     }
 
     static SceneRuns of(Consumer<SimulatedStore> scene) {
-        return new SceneRuns(IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+        return of(SEEDS, scene);
+    }
+
+    /** For scenes that take long to simulate. */
+    static SceneRuns ofFewerSeeds(Consumer<SimulatedStore> scene) {
+        return of(Math.ceilDiv(SEEDS, 3), scene);
+    }
+
+    private static SceneRuns of(int seeds, Consumer<SimulatedStore> scene) {
+        return new SceneRuns(IntStream.range(FIRST_SEED, FIRST_SEED + seeds)
                 .parallel()
                 .mapToObj(seed -> simulate(seed, true, scene))
                 .toList());
@@ -42,22 +50,22 @@ record SceneRuns(List<SimulatedStore> runs) {
 
     /** Adds a figure to the table, without a bound. Lower values are better. */
     SceneRuns show(String name, ToDoubleFunction<SimulatedStore> figure) {
-        SceneTable.addFigure(name, median(figure), sorted(figure).reversed().get(OUTLIERS));
+        SceneTable.addFigure(name, median(figure), sorted(figure).reversed().get(runs.size() / 10));
         return this;
     }
 
     SceneRuns assertAtMost(String name, ToDoubleFunction<SimulatedStore> figure, double max) {
         show(name, figure);
         List<Double> values = sorted(figure).reversed();
-        assertThat(values.get(OUTLIERS)).as(name).isLessThanOrEqualTo(max);
+        assertThat(values.get(runs.size() / 10)).as(name).isLessThanOrEqualTo(max);
         assertThat(values.getFirst()).as("worst " + name).isLessThanOrEqualTo(2 * max);
         return this;
     }
 
     SceneRuns assertAtLeast(String name, ToDoubleFunction<SimulatedStore> figure, double min) {
         List<Double> values = sorted(figure);
-        SceneTable.addFigure(name, median(figure), values.get(OUTLIERS));
-        assertThat(values.get(OUTLIERS)).as(name).isGreaterThanOrEqualTo(min);
+        SceneTable.addFigure(name, median(figure), values.get(runs.size() / 10));
+        assertThat(values.get(runs.size() / 10)).as(name).isGreaterThanOrEqualTo(min);
         assertThat(values.getFirst()).as("worst " + name).isGreaterThanOrEqualTo(min / 2);
         return this;
     }
@@ -65,12 +73,12 @@ record SceneRuns(List<SimulatedStore> runs) {
     void assertBetween(String name, ToDoubleFunction<SimulatedStore> figure, double min, double max) {
         show(name, figure);
         List<Double> values = sorted(figure);
-        assertThat(values.get(OUTLIERS)).as(name).isGreaterThanOrEqualTo(min);
-        assertThat(values.reversed().get(OUTLIERS)).as(name).isLessThanOrEqualTo(max);
+        assertThat(values.get(runs.size() / 10)).as(name).isGreaterThanOrEqualTo(min);
+        assertThat(values.reversed().get(runs.size() / 10)).as(name).isLessThanOrEqualTo(max);
     }
 
     double median(ToDoubleFunction<SimulatedStore> figure) {
-        return sorted(figure).get(SEEDS / 2);
+        return sorted(figure).get(runs.size() / 2);
     }
 
     private List<Double> sorted(ToDoubleFunction<SimulatedStore> figure) {

@@ -229,6 +229,27 @@ class TurnLedgerTest {
     }
 
     @Test
+    void exhaustedPoolLeavesAnAppWithSlowerChunksOneTurn() {
+        // The pool's sessions became the normal number within seconds, and missing counts lifted the limit.
+        for (int step = 0; step < 600; step++) {
+            double now = step / 20.0;
+            boolean isStalled = now >= 10;
+            if (now < 25) {
+                ledger.recordActiveSessions(isStalled ? 17 : 1, 1, now);
+            }
+            if (step % (isStalled ? 30 : 2) == 0) {
+                ledger.endTurn("w1", false, now);
+                ledger.requestRoom(app, now);
+                ledger.grantTurn(app, "w1", false, now);
+            }
+            ledger.expireTurns(now);
+            if (now > 10.5) {
+                assertThat(ledger.requestRoom(app, now)).as("second %s", now).isEqualTo(TurnLimit.PRIMARY);
+            }
+        }
+    }
+
+    @Test
     void overloadedPrimaryLeavesEachAppOneTurn() {
         ledger.requestRoom(app, 0);
         ledger.grantTurn(app, "w1", false, 0);

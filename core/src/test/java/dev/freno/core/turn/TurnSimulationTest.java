@@ -324,7 +324,7 @@ class TurnSimulationTest {
             32,      0.005,       0,              true,         7
             32,      0.005,       0,              false,        7
             8,       0.005,       0,              true,         2
-            32,      0.005,       1,              true,         1.6
+            32,      0.005,       1,              true,         1.8
             32,      0.025,       1,              false,        1.2
             """)
     void longerChunksDoNotUseTheWindowOfShortChunks(

@@ -108,8 +108,10 @@ public final class StoreJsonRenderer {
                                                 ? explainMissingHosts(report.inventory(), verdict.reason())
                                                 : null;
         KnownProblem cause = verdict.isAllowed() ? null : report.causeOf(decisive);
+        // Neither Foresight nor TurnApps would help a replica that jobs are not paced for.
+        String advice = report.unpacedReplicasWarning() == null ? activity.advice() : null;
         String hint = cause == null
-                ? joinHints(activity.advice(), state.spec().policy().foresightWarning(), findWarning(report, now))
+                ? joinHints(advice, state.spec().policy().foresightWarning(), findWarning(report, now))
                 : RefusalCauseAndRemedy.of(cause)
                         .adaptToStore(report, decisive, cause)
                         .remedyAsPlainText()

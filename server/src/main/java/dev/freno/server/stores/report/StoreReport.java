@@ -283,7 +283,7 @@ public record StoreReport(
      * Returns a warning about the replicas that report their own lag, such as {@code Seconds_Behind_Source}; null if
      * there are none. Such a lag does not show which writes a replica has applied, so turns and backlogs leave it out.
      */
-    private @Nullable String unpacedReplicasWarning() {
+    public @Nullable String unpacedReplicasWarning() {
         Map<InstanceKey, ReadingExplanation> reasons = new LinkedHashMap<>();
         for (HostReading host : hosts.stream().flatMap(List::stream).toList()) {
             boolean counts = host.status() == HostStatus.COUNTED || host.status() == HostStatus.JOINING;

@@ -24,17 +24,22 @@ final class DatabaseConnectionCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+    /** The first values can date from before freno has found the whole topology, such as the primary above a relay. */
+    private static final int SETTLING_POLLS = 10;
+
     private DatabaseConnectionCheck() {}
 
     /** Prints each server whose probe fails, with the reason and a remedy. Returns true if all probes succeed. */
     static boolean run(List<StoreConfig> stores, PrintWriter out) throws InterruptedException {
         try (EmbeddedNode node = EmbeddedNode.start(stores, event -> {})) {
             long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-            while (System.nanoTime() < endNanos
-                    && !stores.stream()
-                            .allMatch(store -> haveAllHostsReported(
-                                    store, node.storeReport(store.spec().key())))) {
+            int completePolls = 0;
+            while (System.nanoTime() < endNanos && completePolls < SETTLING_POLLS) {
                 Thread.sleep(POLL_INTERVAL.toMillis());
+                boolean isComplete = stores.stream()
+                        .allMatch(store -> haveAllHostsReported(
+                                store, node.storeReport(store.spec().key())));
+                completePolls = isComplete ? completePolls + 1 : 0;
             }
             boolean isFine = true;
             for (StoreConfig store : stores) {

@@ -38,6 +38,11 @@ abstract sealed class BinlogTestbed extends Testbed permits MariaDbTestbed, MySq
     }
 
     @Override
+    final String sleepWithRowLockSql(double seconds) {
+        return "update beat set nanos = sleep(" + seconds + ") where id = 1";
+    }
+
+    @Override
     final long countStatements() {
         String schema = this instanceof MariaDbTestbed ? "information_schema" : "performance_schema";
         return primary()

@@ -153,7 +153,7 @@ public final class IncidentRun {
     }
 
     private void useDisk(Statement session, double seconds) throws SQLException {
-        session.execute(testbed.sleepSql(seconds) + " from (select n from series where n = 0 for update) locked_row");
+        session.execute(testbed.sleepWithRowLockSql(seconds));
     }
 
     private String formatRow(int workers) {

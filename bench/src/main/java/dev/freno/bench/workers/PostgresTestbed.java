@@ -64,6 +64,11 @@ final class PostgresTestbed extends Testbed {
         return "select pg_sleep(" + seconds + ")";
     }
 
+    @Override
+    String sleepWithRowLockSql(double seconds) {
+        return sleepSql(seconds) + " from (select id from beat for update) locked_row";
+    }
+
     /** Counts transactions, which each session reports about once a second. */
     @Override
     long countStatements() {

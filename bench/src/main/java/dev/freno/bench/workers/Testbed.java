@@ -40,6 +40,9 @@ public abstract sealed class Testbed implements AutoCloseable permits BinlogTest
     /** Returns a query that keeps its session active for this long. */
     abstract String sleepSql(double seconds);
 
+    /** Returns a statement that holds the lock of one fixed row for this long, so that such statements queue. */
+    abstract String sleepWithRowLockSql(double seconds);
+
     /** Returns how many statements the primary has run since its start. */
     abstract long countStatements();
 

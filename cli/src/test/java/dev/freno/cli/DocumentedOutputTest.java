@@ -403,7 +403,7 @@ class DocumentedOutputTest {
     }
 
     private String group() {
-        PeerInfo about = new PeerInfo("1.7.0", Duration.ZERO, false);
+        PeerInfo about = new PeerInfo("1.8.0", Duration.ZERO, false);
         return printed(new RaftGroupReport(
                 List.of(node(1), node(2), node(3)),
                 Map.of(node(1), member("leader"), node(2), member("follower"), node(3), member("follower")),
@@ -417,7 +417,7 @@ class DocumentedOutputTest {
                 List.of(node(1), node(2), node(3)),
                 Map.of(node(1), member("follower"), node(2), silent, node(3), silent),
                 null,
-                Map.of(node(1), new PeerInfo("1.7.0", Duration.ZERO, false))));
+                Map.of(node(1), new PeerInfo("1.8.0", Duration.ZERO, false))));
     }
 
     private String backend() {

@@ -420,6 +420,8 @@ abstract class ChangeRunContract {
                                 .isBetween(42, 43));
                 assertThat(counter.countWaiting(sql -> Sql.queryLastColumn(sampler, sql)))
                         .isEqualTo(42);
+                assertThat(counter.countRecentRequests(sql -> Sql.queryLastColumn(sampler, sql)))
+                        .isZero();
             }
         }
     }

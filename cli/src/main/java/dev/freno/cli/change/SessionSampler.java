@@ -31,6 +31,7 @@ final class SessionSampler {
     private long fastestSampleNanos;
     private long sampledNanos = System.nanoTime();
     private long nextWaitingCountNanos = System.nanoTime();
+    private long nextRequestCountNanos = System.nanoTime();
     private int waitingSessions;
     private boolean hasSampleOfChunk;
     private boolean isRefused;
@@ -55,7 +56,7 @@ final class SessionSampler {
 
     /** Takes a sample unless the chunk has taken one, and returns how long the job must pause. */
     Duration sampleAfterChunk(ChangeJob job, Duration chunkTime) {
-        if (!hasSampleOfChunk && (fastestSampleNanos == 0 || isShortestIntervalOver())) {
+        if (isRequestCountDue() || (!hasSampleOfChunk && (fastestSampleNanos == 0 || isShortestIntervalOver()))) {
             sampleBetweenChunks(job, controller::recordSampleInChunk);
         }
         hasSampleOfChunk = false;
@@ -137,6 +138,7 @@ final class SessionSampler {
                 int sessions = countActiveSessions(connection);
                 countWaitingSessionsIfDue(connection, sessions);
                 record.accept(sessions, elapsed);
+                countRecentRequestsIfDue(connection);
             });
         } catch (SQLException failed) {
             SqlFailure failure = SqlFailure.of(failed);
@@ -155,6 +157,17 @@ final class SessionSampler {
             nextWaitingCountNanos = System.nanoTime() + WAITING_INTERVAL_NANOS;
             waitingSessions = Math.min(sessions, counter.countWaiting(sql -> Sql.queryLastColumn(connection, sql)));
             controller.recordWaitingSessions(waitingSessions);
+        }
+    }
+
+    private boolean isRequestCountDue() {
+        return System.nanoTime() - nextRequestCountNanos >= 0 && controller.needsRequestCount();
+    }
+
+    private void countRecentRequestsIfDue(Connection connection) throws SQLException {
+        if (isRequestCountDue()) {
+            nextRequestCountNanos = System.nanoTime() + WAITING_INTERVAL_NANOS;
+            controller.recordRecentRequests(counter.countRecentRequests(sql -> Sql.queryLastColumn(connection, sql)));
         }
     }
 }

@@ -46,6 +46,13 @@ public enum SessionCounter {
         public int countWaiting(ValueQuery query) throws SQLException {
             return Integer.parseInt(query.readValue(ACTIVE_SESSIONS + NOT_OF_FRENO + ONLY_WAITING));
         }
+
+        @Override
+        public int countRecentRequests(ValueQuery query) throws SQLException {
+            return Integer.parseInt(query.readValue(ACTIVE_SESSIONS + NOT_OF_FRENO + NOT_PARALLEL_WORKERS
+                    + " AND wait_event IS DISTINCT FROM 'advisory' AND state_change > clock_timestamp() - interval '30 seconds'"
+                    + " AND (state = 'active' OR state_change > clock_timestamp() - interval '1 second')"));
+        }
     },
 
     /** MySQL and MariaDB show each account {@code Threads_running}, which includes the session that reads it. */
@@ -71,6 +78,14 @@ public enum SessionCounter {
         public int countWaiting(ValueQuery query) throws SQLException {
             return Integer.parseInt(query.readValue(WAITING_SESSIONS))
                     + readStatus(query, "Innodb_row_lock_current_waits");
+        }
+
+        @Override
+        public int countRecentRequests(ValueQuery query) throws SQLException {
+            return Integer.parseInt(query.readValue("""
+                    SELECT COUNT(*) FROM information_schema.processlist
+                    WHERE command IN ('Query', 'Execute') AND time < 30 AND id <> CONNECTION_ID()
+                      AND info NOT LIKE '%/* freno %' AND NOT state <=> 'User lock'"""));
         }
 
         private static int readStatus(ValueQuery query, String variable) throws SQLException {
@@ -103,4 +118,10 @@ public enum SessionCounter {
 
     /** Returns how many of the application's active sessions do no work, as far as the account can see. Costs more than counting them all. */
     public abstract int countWaiting(ValueQuery query) throws SQLException;
+
+    /**
+     * Returns how many of the application's sessions are serving a request: their statement has begun within 30 seconds, and
+     * does not wait for an advisory lock. Without {@code PROCESS} or {@code pg_monitor}, only the account's own sessions count.
+     */
+    public abstract int countRecentRequests(ValueQuery query) throws SQLException;
 }

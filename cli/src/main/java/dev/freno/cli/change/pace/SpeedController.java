@@ -18,7 +18,8 @@ public final class SpeedController {
 
     /**
      * The same as {@link #CROWD}, for a number of working sessions that hardly varies. That is the sign of an exhausted
-     * connection pool: requests then queue up in the application, where no sample can count them.
+     * connection pool: requests then queue up in the application, where no sample can count them. Unlike {@link
+     * PoolExhaustion}, this rule needs no privilege.
      */
     public static final int CONSTANT_CROWD = 6;
 
@@ -79,6 +80,7 @@ public final class SpeedController {
     private static final double LEAST_SPEED_BESIDE_QUERY = 0.5;
 
     private final NormalSessions normal = new NormalSessions();
+    private final PoolExhaustion pool = new PoolExhaustion();
     private final ExtraSessions extra;
     private double speed = 1;
     private double seconds;
@@ -109,6 +111,9 @@ public final class SpeedController {
         recordSample(sessions, elapsed);
         double sinceLastChunk = seconds - lastChunkSeconds;
         lastChunkSeconds = seconds;
+        if (pool.isExhausted()) {
+            return;
+        }
         double extraSessions;
         if (!isApplicationNoticeable()) {
             normal.addSample(sessions);
@@ -130,7 +135,7 @@ public final class SpeedController {
      */
     public void recordSampleInPause(int sessions, Duration elapsed) {
         recordSample(sessions, elapsed);
-        if (isBackgroundQueryRunning) {
+        if (isBackgroundQueryRunning || pool.isExhausted()) {
             return;
         }
         normal.addSample(sessions);
@@ -153,8 +158,9 @@ public final class SpeedController {
         churn += samples == 1 ? 0 : (Math.abs(sessions - lastSample) - churn) * SMOOTHING;
         recentSessions += (sessions - recentSessions) * Math.max(SMOOTHING, 1.0 / samples);
         lastSample = sessions;
-        // The normal count cannot be measured again beside a background query, so the last measurement stays valid.
-        if (!isBackgroundQueryRunning) {
+        pool.addSample(sessions, seconds);
+        // The normal count cannot be measured again now, so the last measurement stays valid.
+        if (!isBackgroundQueryRunning && !pool.isExhausted()) {
             normal.advance(elapsedSeconds);
         }
     }
@@ -166,7 +172,9 @@ public final class SpeedController {
 
     /** Returns the time between two samples during a pause. */
     public Duration sampleIntervalInPause() {
-        return normal.isSettled() && !isInMeasuringPause ? USUAL_SAMPLE_INTERVAL : SHORTEST_SAMPLE_INTERVAL;
+        return (normal.isSettled() || pool.isExhausted()) && !isInMeasuringPause
+                ? USUAL_SAMPLE_INTERVAL
+                : SHORTEST_SAMPLE_INTERVAL;
     }
 
     private double toleratedSessions() {
@@ -187,6 +195,17 @@ public final class SpeedController {
         double constant = samples < SAMPLES_FOR_CHURN ? 0 : working - 2 * meanChurn * meanChurn;
         double excess = Math.max(working / CROWD, constant / CONSTANT_CROWD) - 1;
         return excess > 0 ? 1 - (1 - MIN_SPEED) * excess : 1;
+    }
+
+    /** Whether the application's pool may be exhausted, so that the caller should call {@link #recordRecentRequests}. */
+    public boolean needsRequestCount() {
+        return pool.needsRequestCount();
+    }
+
+    /** Records the result of {@link SessionCounter#countRecentRequests}. */
+    public void recordRecentRequests(int requests) {
+        pool.recordRecentRequests(requests);
+        speed = pool.isExhausted() ? MIN_SPEED : speed;
     }
 
     /** Records how many of the sampled sessions wait for a lock or for their client, and so are no part of a crowd. */
@@ -224,6 +243,7 @@ public final class SpeedController {
                 Duration.ofNanos((long) (Math.min(chunk.toNanos(), LONGEST_CHUNK.toNanos()) * (1 / speed() - 1)));
         isInMeasuringPause = workedTime.compareTo(SHORT_JOB) > 0
                 && !isBackgroundQueryRunning
+                && !pool.isExhausted()
                 && isApplicationNoticeable()
                 && seconds >= nextMeasurementSeconds;
         return isInMeasuringPause && pause.compareTo(MEASURING_PAUSE) < 0 ? MEASURING_PAUSE : pause;

@@ -12,7 +12,8 @@
  * <p>The controller keeps the average within a tenth above normal, plus 0.05 sessions. On MySQL and MariaDB, a rise
  * counts twice. Beside an application, the job pauses for half a second every 10 seconds, to measure the normal number
  * again. Whatever is normal, the job is slower above 20 sessions at work, and at a tenth of its speed with 40. If their
- * number hardly varies, as with an exhausted connection pool, these limits are 6 and 12.
+ * number hardly varies, as with an exhausted connection pool, these limits are 6 and 12. If the account can see that
+ * those sessions are serving requests, {@code PoolExhaustion} keeps the job at a tenth from 5 sessions on.
  *
  * <p>Other jobs of freno do not count. On PostgreSQL, their {@code application_name} identifies them. On MySQL and
  * MariaDB, a working job holds one of the named locks {@code freno at work 1} to {@code 16}, except behind ProxySQL,

@@ -68,6 +68,7 @@ final class SimulatedPrimary {
         private boolean isSampleDue;
         private double pauseEnd;
         private double lastSample = now;
+        private double nextRequestCount;
         double workedTime;
         double pausedTime;
         int samples;
@@ -108,6 +109,10 @@ final class SimulatedPrimary {
             int sessions = arrivalsOfRunning.size() + waitingSessions + (countsOtherJobs ? countWorkingJobs() : 0);
             controller.recordWaitingSessions(waitingSessions);
             record.accept(sessions, toDuration(now - lastSample));
+            if (now >= nextRequestCount && controller.needsRequestCount()) {
+                nextRequestCount = now + 1;
+                controller.recordRecentRequests(arrivalsOfRunning.size());
+            }
             lastSample = now;
             samples++;
         }
@@ -115,6 +120,14 @@ final class SimulatedPrimary {
 
     private static Duration toDuration(double seconds) {
         return Duration.ofNanos(Math.round(seconds * 1e9));
+    }
+
+    void stallFor(double seconds) {
+        stallEnd = now + seconds;
+    }
+
+    int countQueuedRequests() {
+        return arrivalsOfQueued.size();
     }
 
     Job startControlledJob() {
@@ -175,7 +188,7 @@ final class SimulatedPrimary {
         } else if (choice < arrivalRate + finishRate) {
             latencies.add(now - arrivalsOfRunning.remove(random.nextInt(running)));
         } else {
-            stallEnd = now + STALL_TIME;
+            stallEnd = Math.max(stallEnd, now + STALL_TIME);
         }
         if (arrivalsOfRunning.size() < poolSize && !arrivalsOfQueued.isEmpty()) {
             arrivalsOfRunning.add(arrivalsOfQueued.remove());

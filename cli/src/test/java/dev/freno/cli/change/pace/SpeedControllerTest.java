@@ -313,4 +313,24 @@ class SpeedControllerTest {
         assertThat(controller.pauseAfter(CHUNK)).isEqualTo(CHUNK.multipliedBy(9));
         assertThat(controller.pauseAfter(Duration.ofHours(1))).isEqualTo(Duration.ofSeconds(45));
     }
+
+    /** Regression: an exhausted pool cannot show more sessions, so the job took the overload for normal, and sped up. */
+    @ParameterizedTest
+    @CsvSource({"5, 0, 15", "8, 0, 15", "16, 0, 15", "5, 30, 15", "8, 30, 15", "16, 30, 15", "5, 30, 300"})
+    void jobIsAtItsLowestSpeedUntilTheApplicationHasCaughtUp(int poolSize, int secondsBefore, int stallSeconds) {
+        SimulatedPrimary primary = new SimulatedPrimary(1, 4, _ -> 0.3);
+        primary.diskSpeedBesideJob = 1;
+        primary.poolSize = poolSize;
+        Job job = primary.startControlledJob();
+        primary.runFor(secondsBefore).stallFor(stallSeconds);
+        primary.runFor(3);
+        while (primary.countQueuedRequests() > 0) {
+            assertThat(job.controller.speed()).isEqualTo(SpeedController.MIN_SPEED);
+            primary.runFor(1);
+        }
+
+        primary.runFor(MINUTE);
+        primary.runFor(MINUTE);
+        assertThat(job.shareOfTimeWorked()).isGreaterThan(0.5);
+    }
 }

@@ -494,4 +494,21 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         runToEnd(createJob(new ChangeTask.Delete("numbers", "n > 500", null), connectionsAfter("SET sql_log_bin = 0")));
         assertThat(countRows("numbers")).isEqualTo(500);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ROW", "STATEMENT"})
+    void purgeWarnsBeforeItStartsIfReplicasMustSearchForEachRow(String binlogFormat) throws SQLException {
+        executeSql("CREATE TABLE readings (n INT)");
+        ChangeJob job = createJob(new ChangeTask.Delete("readings", "n = 1", null), () -> {
+            Connection connection = connect();
+            Sql.execute(connection, "SET binlog_format = " + binlogFormat);
+            return connection;
+        });
+
+        job.runNextStep();
+
+        assertThat(notices)
+                .filteredOn(notice -> notice.contains("search for each changed row"))
+                .hasSize(binlogFormat.equals("ROW") ? 1 : 0);
+    }
 }

@@ -42,7 +42,7 @@ public final class ChunkSize {
     private int rows = FIRST_ROWS;
     private double nanosPerChange = GUESSED_NANOS_PER_CHANGE;
 
-    /** The most rows that a chunk may have because of a recent timeout. */
+    /** The most rows that a chunk may have because of a recent timeout, or of {@link #growSlowly}. */
     private double ceiling = MAX_ROWS;
 
     /** How long the chunk ran whose timeout has set the ceiling. */
@@ -120,6 +120,11 @@ public final class ChunkSize {
     /** Reduces the size of the next chunk to at most this number of rows. Later chunks grow from there. */
     public void limitNextChunk(int maxRows) {
         rows = Math.max(1, Math.min(rows, maxRows));
+    }
+
+    /** Lets the chunks grow by only a few percent each, as they do after a timeout. */
+    public void growSlowly() {
+        ceiling = rows;
     }
 
     public boolean isSmallest() {

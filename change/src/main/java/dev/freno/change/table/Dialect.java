@@ -257,4 +257,9 @@ public interface Dialect {
     default boolean logsWholeRows(Connection connection) throws SQLException {
         return false;
     }
+
+    /** Returns whether a chunk reaches the replicas as row events, each of which they must look up in their own table. */
+    default boolean writesRowsToBinlog(Connection connection) throws SQLException {
+        return false;
+    }
 }

@@ -28,8 +28,8 @@ public final class MySqlDialect implements Dialect {
 
     private static final int LONG_ROW_BYTES = 256;
 
-    private static final String LOGS_WHOLE_ROWS =
-            "SELECT @@log_bin AND @@sql_log_bin AND @@binlog_format <> 'STATEMENT' AND @@binlog_row_image = 'FULL'";
+    private static final String LOGS_ROWS = "SELECT @@log_bin AND @@sql_log_bin AND @@binlog_format <> 'STATEMENT'";
+    private static final String LOGS_WHOLE_ROWS = LOGS_ROWS + " AND @@binlog_row_image = 'FULL'";
 
     private static final Set<String> WITHOUT_ROLLBACK = Set.of("MYISAM", "ARIA", "MEMORY", "CSV", "ARCHIVE");
 
@@ -179,6 +179,11 @@ public final class MySqlDialect implements Dialect {
         return Sql.queryString(connection, logsStatements).equals("0")
                 ? "SET TRANSACTION ISOLATION LEVEL READ COMMITTED"
                 : "";
+    }
+
+    @Override
+    public boolean writesRowsToBinlog(Connection connection) throws SQLException {
+        return Sql.queryString(connection, LOGS_ROWS).equals("1");
     }
 
     @Override

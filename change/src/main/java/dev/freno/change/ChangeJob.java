@@ -392,7 +392,7 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     /** Reduces the size of the next chunk to at most this number of rows, and returns that chunk's size. */
-    int limitNextChunk(int maxRows) {
+    public int limitNextChunk(int maxRows) {
         context.size().limitNextChunk(maxRows);
         return context.size().rowsPerChunk();
     }

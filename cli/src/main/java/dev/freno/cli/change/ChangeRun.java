@@ -249,8 +249,9 @@ public final class ChangeRun {
             Consumer<ProgressTimer> explainHolds)
             throws SQLException, IOException {
 
+        ReplicaChunkSizer chunkSizer = new ReplicaChunkSizer(node, change.throttling());
         Freno freno = dryRunRows == null
-                ? client.withListener(tracker)
+                ? client.withListener(tracker).withListener(chunkSizer)
                 : client.withListener(tracker).withListener(new FirstThrottleReasonPrinter());
         Throttler throttler = change.throttling().isLowPriority()
                 ? freno.throttler(app, store).withLowPriority()
@@ -267,6 +268,7 @@ public final class ChangeRun {
                     sessions,
                     watcher,
                     throttler,
+                    chunkSizer,
                     view,
                     tracker,
                     stop,

@@ -24,6 +24,7 @@ record RunContext(
         JobSessions sessions,
         Watcher watcher,
         Throttler throttler,
+        ReplicaChunkSizer chunkSizer,
         ProgressPrinter view,
         RunTracker tracker,
         StopSwitch stop,

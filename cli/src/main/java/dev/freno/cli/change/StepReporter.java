@@ -49,6 +49,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     @Override
     public void onStep(ChangeJob job, StepResult step) throws SQLException, InterruptedException {
         pacer.recordStep(job, step);
+        run.chunkSizer().recordStep(job, step);
         ChangeSettings change = jobs.currentWork();
         if (mayNeedResumeNote && job.omitsNewMatches()) {
             mayNeedResumeNote = false;
@@ -152,8 +153,10 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
     @Override
     public void awaitPermission(Duration lastChunkTime) throws SQLException, InterruptedException {
         pacer.awaitNextChunk();
+        run.chunkSizer().awaitReplicas(run);
         servers.review();
         run.awaitPermission(lastChunkTime);
+        run.chunkSizer().limitNextChunk();
     }
 
     /** Cancels the current job's row count if that query is still running. */

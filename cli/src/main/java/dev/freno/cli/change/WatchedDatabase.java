@@ -59,6 +59,7 @@ final class WatchedDatabase implements AutoCloseable {
     private final CompletableFuture<SwitchoverGuard> guard = new CompletableFuture<>();
 
     private final Set<InstanceKey> announcedReplicas = new HashSet<>();
+    private volatile boolean hasReplicas;
 
     private WatchedDatabase(
             Database database, Connection session, ChangeSettings.ThrottleOptions options, Consumer<String> print)
@@ -132,6 +133,7 @@ final class WatchedDatabase implements AutoCloseable {
                         replicas.stream().map(InstanceKey::toString).toList(), reported.names(), subscribers.watched())
                 .flatMap(List::stream)
                 .toList();
+        hasReplicas = !names.isEmpty();
         print.accept(describeReplicas(names, subscribers.warning().isPresent()));
         subscribers.warning().ifPresent(print);
         awaitProbes(this::hasMetricValue);
@@ -280,6 +282,11 @@ final class WatchedDatabase implements AutoCloseable {
                     "Warning: " + refusal.host() + ": " + refusal.failure().description() + " (" + refusal.detail()
                             + "). The job waits until that is fixed.");
         }
+    }
+
+    /** Returns whether the job has watched a replica or a subscriber at its start. */
+    boolean hasReplicas() {
+        return hasReplicas;
     }
 
     /** Returns a freno client that sends its checks to the in-process node. */

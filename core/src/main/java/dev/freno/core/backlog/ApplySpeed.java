@@ -18,7 +18,7 @@ public final class ApplySpeed {
     private static final double MEMORY = 1.5;
 
     /** A speed below the assumed one is kept longer, or each batch of small, slow statements would overshoot anew. */
-    private static final double MEMORY_OF_LOW_SPEED = 30;
+    private static final double LONG_MEMORY = 30;
 
     /** A measurement that differs from the known speed by more than this factor shows another kind of writes. */
     private static final double MAX_SCATTER = 2.5;
@@ -48,8 +48,11 @@ public final class ApplySpeed {
      * @param queueTime for how long the oldest of these bytes have queued. The replica's position advances only after a
      *     whole burst, so the speed is measured over at least that time
      * @param isBehind whether the replica certainly still has a queue of writes
+     * @param reportsLate whether the replica reports too late to disprove the assumed speed while a check waits. Its speed
+     *     is then kept long, too. Scene: {@code batchesAreNotRefusedBesideADistantReplica}
      */
-    public void recordStep(double bytes, double busyTime, double queueTime, boolean isBehind, double now) {
+    public void recordStep(
+            double bytes, double busyTime, double queueTime, boolean isBehind, boolean reportsLate, double now) {
         if (now >= expiresAt) {
             steps.clear();
         }
@@ -64,7 +67,7 @@ public final class ApplySpeed {
             double change = isBehind ? measured - before : Math.max(0, measured - before);
             bytesPerSecond = before + change * (isScatter ? Math.min(1, busyTime) : 1);
             // With large chunks or a rare heartbeat, the next confirmation takes as long as this one.
-            expiresAt = now + busyTime + (bytesPerSecond < ASSUMED ? MEMORY_OF_LOW_SPEED : MEMORY);
+            expiresAt = now + busyTime + (bytesPerSecond < ASSUMED || reportsLate ? LONG_MEMORY : MEMORY);
         }
         if (isBehind) {
             behindAt = now;

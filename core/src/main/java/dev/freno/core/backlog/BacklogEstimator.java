@@ -122,7 +122,8 @@ public final class BacklogEstimator {
 
         // A write can also wait for the next step of a position that advances rarely, such as a heartbeat.
         boolean wasBehind = queuedFor > Math.max(noise, longestStep());
-        speed.recordStep(bytes, busyTime, now - oldestAt - usualDelay.seconds(), wasBehind, now);
+        boolean isDistant = usualDelay.seconds() > 2 * UsualDelay.RESOLUTION;
+        speed.recordStep(bytes, busyTime, now - oldestAt - usualDelay.seconds(), wasBehind, isDistant, now);
 
         if (wasBehind) {
             drainUntil = Math.max(drainUntil, now + drainTime);

@@ -46,7 +46,7 @@ public final class CatchUpEstimator {
             return 0;
         }
         behindFor = Math.min(behindFor + elapsed, SPEED_SPAN);
-        speed.recordStep(appliedBytes, elapsed, behindFor, true, atNanos / NANOS);
+        speed.recordStep(appliedBytes, elapsed, behindFor, true, true, atNanos / NANOS);
         // The added speed avoids a division by zero if the replica is stalled; the estimate then grows with the stall.
         return missingBytes / (speed.bytesPerSecond(atNanos / NANOS) + CAUGHT_UP_BYTES / behindFor);
     }

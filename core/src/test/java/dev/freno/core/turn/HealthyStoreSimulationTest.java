@@ -68,6 +68,15 @@ class HealthyStoreSimulationTest {
     }
 
     @Test
+    void batchesAreNotRefusedBesideADistantReplica() {
+        // The replica's speed was forgotten in each pause, so each batch began with refusals.
+        SceneRuns.assertLagAndSpeed(1, 0.85, store -> {
+            addJob(store, Gate.GEM, 1, 0.03, 1e6).pause = time -> time % 3 < 1 ? 0 : 3 - time % 3;
+            store.distance = _ -> 0.3;
+        });
+    }
+
+    @Test
     void pollerBesideALightApplicationCostsFewQueries() {
         SceneRuns.of(store -> {
                     addJob(store, Gate.NONE, 1, 0.001, 200).computeTime = 0.1;

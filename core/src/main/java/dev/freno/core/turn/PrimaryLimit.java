@@ -36,6 +36,11 @@ final class PrimaryLimit {
         return surge.isSurging() && now - countedAt < 600;
     }
 
+    /** Returns whether the sessions surge, or whether further turns have just harmed the application repeatedly. */
+    boolean isStrained(double now) {
+        return isSurging(now) || (rest > MAX_REST / 2 && now - countedAt < STALE_SECONDS);
+    }
+
     void recordSessions(int sessions, int running, boolean isAtFloor, double now) {
         boolean wasSurging = surge.isSurging();
         surge.record(sessions, application.variance(), now - countedAt, now);

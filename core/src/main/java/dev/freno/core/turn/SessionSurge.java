@@ -8,7 +8,7 @@ final class SessionSurge {
     /** The time constant of {@link #recent}, in seconds. */
     private static final double RECENT_MEMORY = 0.5;
 
-    /** The time constant of {@link #longTerm}, in seconds. During a surge, that mean follows six times as slowly. */
+    /** The time constant of {@link #longTerm}, in seconds. */
     private static final double LONG_MEMORY = 300;
 
     private double firstCountAt = Double.NaN;
@@ -17,8 +17,7 @@ final class SessionSurge {
     private boolean isSurging;
 
     /**
-     * @param variance of the sessions. Independent requests vary about as much as their mean, and an exhausted pool hardly
-     *     at all. So many steady sessions are a surge however long they last, and also on a node that has just started
+     * @param variance of the sessions. It is at least their mean for independent requests, and less for an exhausted pool
      * @param elapsed the time since the previous count
      */
     void record(int sessions, double variance, double elapsed, double now) {
@@ -28,10 +27,16 @@ final class SessionSurge {
         }
         double step = Math.min(elapsed, 1); // one count says little about a long gap, as on a dormant store
         recent += (sessions - recent) * Math.min(1, step / RECENT_MEMORY);
-        double usual = Math.min(longTerm, 4 + 2 * variance);
+        // A new node has no earlier counts, so it suspects any large number of steady sessions.
+        double age = now - firstCountAt;
+        double usual = age < LONG_MEMORY ? Math.min(longTerm, 4 + 2 * variance) : longTerm;
         isSurging = recent > 1.5 * usual + (isSurging ? 1 : 2);
 
-        double memory = isSurging ? 6 * LONG_MEMORY : Math.min(1 + now - firstCountAt, LONG_MEMORY);
+        // A busier application becomes usual in about two minutes, and what may be an exhausted pool in an hour.
+        // With rare counts, the variance would stem from the rise itself.
+        boolean isOnlyBusier = variance > recent && elapsed < RECENT_MEMORY;
+        double memoryInSurge = isOnlyBusier ? LONG_MEMORY / 3 : 12 * LONG_MEMORY;
+        double memory = isSurging ? memoryInSurge : Math.min(1 + age, LONG_MEMORY);
         longTerm += (sessions - longTerm) * step / memory;
     }
 

@@ -11,8 +11,8 @@ import dev.freno.core.turn.AppTurns.Turn;
  * Scenes: {@code OverloadSimulationTest}.
  */
 final class SurgeLimit {
-    /** Each running turn may slow the chunks by this share. Beside an exhausted pool of 16, a turn slows them by 0.06. */
-    private static final double SLOWDOWN_PER_TURN = 0.025;
+    /** Beside an exhausted pool of 16, four turns are a fifth slower than one. */
+    private static final double TOLERATED_SLOWDOWN = 1.12;
 
     /** The first rest of a surge, in seconds. Further rests are four times as long. */
     private static final double FIRST_REST = 30;
@@ -35,8 +35,9 @@ final class SurgeLimit {
         }
 
         /** Uneven chunks need a larger sample, but must not keep a harmless job at one turn for long. */
-        boolean isComplete(double now) {
-            boolean isPrecise = error() < 0.05 * mean() || turns >= 60 || now - since > 15;
+        boolean isComplete(double tolerated, double now) {
+            boolean isPrecise =
+                    error() < Math.max(0.05 * mean(), mean() - tolerated) || turns >= 60 || now - since > 15;
             return isPrecise && turns >= 10 + mostRunning && now - since > 0.25;
         }
 
@@ -71,12 +72,12 @@ final class SurgeLimit {
             return;
         }
         sample = sample.plus(now - turn.grantedAt());
-        if (!sample.isComplete(now)) {
+        double tolerated = TOLERATED_SLOWDOWN * bestChunkTime;
+        if (!sample.isComplete(tolerated, now)) {
             return;
         }
-        double atMost = sample.mean() + sample.error();
+        double atMost = sample.mean() + sample.error() / 2;
         double atLeast = sample.mean() - sample.error();
-        double tolerated = (1 + SLOWDOWN_PER_TURN * Math.max(4, sample.mostRunning)) * bestChunkTime;
         // Much faster chunks show that the turns were proven during a stall, which hid their effect on each other.
         if (!isSurging || now < restUntil || atMost < bestChunkTime / 2) {
             provenTurns = 0;
@@ -87,6 +88,8 @@ final class SurgeLimit {
         } else if (isOnTrial() && atLeast > tolerated) {
             provenTurns = 0;
             restUntil = now + (Double.isFinite(restUntil) ? 4 : 1) * FIRST_REST;
+        } else if (isOnTrial() && sample.mean() > tolerated) {
+            provenTurns /= 2; // uneven chunks leave a doubt
         } else if (isOnTrial()) {
             provenTurns = Math.min(sample.mostRunning, Math.max(1, 2 * provenTurns));
             bestChunkTime = Math.min(bestChunkTime, atMost);

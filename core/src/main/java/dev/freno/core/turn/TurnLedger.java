@@ -160,7 +160,7 @@ public final class TurnLedger {
      * were counted as the application's. Scene: {@code slowQueriesOfAJobAreNotTakenForTheApplicationsSessions}.
      */
     private void resumeTimedOutTurns(AppTurns app, double now) {
-        double since = Math.max(app.resetAt, now - app.timeout.seconds(primary.isSurging(now), now));
+        double since = Math.max(app.resetAt, now - app.timeout.seconds(primary.isStrained(now), now));
         running -= app.running.size();
         app.running.clear();
         openTurns.values().stream()
@@ -198,7 +198,7 @@ public final class TurnLedger {
 
     /** Ends the turns of workers that have been silent for too long. */
     public void expireTurns(double now) {
-        boolean isSurging = primary.isSurging(now);
+        boolean isStrained = primary.isStrained(now);
         boolean areReplicasBusy =
                 storeWindow.isHolding(now) || replicas.target(0).showsQueue(replicas.lag());
         for (AppTurns app : appsInFlight) {
@@ -206,9 +206,9 @@ public final class TurnLedger {
             if (mayHoldWorkers && !app.running.isEmpty() && (app.unapplied == 0 || !areReplicasBusy)) {
                 double silence = now - Math.max(app.grantedAt, app.endedAt);
                 app.timeout.recordStandstill(
-                        silence, now - app.running.getFirst().grantedAt(), isSurging, now);
+                        silence, now - app.running.getFirst().grantedAt(), isStrained, now);
             }
-            double timeout = app.timeout.seconds(isSurging, now);
+            double timeout = app.timeout.seconds(isStrained, now);
             while (!app.running.isEmpty() && now - app.running.getFirst().grantedAt() > timeout) {
                 stopRunning(app.running.getFirst(), now);
             }

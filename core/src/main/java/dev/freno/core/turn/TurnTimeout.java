@@ -7,7 +7,7 @@ package dev.freno.core.turn;
  * twenty times as long: silent turns end soon, and the primary does not limit them. So wrong guesses cost a job only a
  * small share of its time, whatever its habits are. Scenes: {@code WorkerHabitsTest}.
  *
- * <p>During a {@link SessionSurge}, silent workers are more probably slow than idle. Unless the app has recently shown
+ * <p>On a strained primary, silent workers are more probably slow than idle. Unless the app has recently shown
  * idle threads, the guess then waits longer, and is lenient only briefly, which shows whether workers return at all.
  * Scene: {@code applicationCatchesUpAfterAStall}.
  */
@@ -21,7 +21,7 @@ final class TurnTimeout {
     /** The longest standstill for workers that do not report the ends of their turns, and the shortest for the others. */
     private static final double PATIENCE = 1.25;
 
-    private static final double PATIENCE_IN_SURGE = 4;
+    private static final double PATIENCE_UNDER_STRAIN = 4;
     private static final double LENIENCE_PER_STANDSTILL = 20;
 
     /** The weight of the latest turn in the mean run time. */
@@ -45,15 +45,18 @@ final class TurnTimeout {
      * @param sinceGrant the time since the app's latest grant
      */
     void recordEnd(double runTime, boolean isReported, double sinceGrant, double now) {
+        if (sinceGrant > Math.max(PATIENCE, strictTimeout()) && !hasShownIdleThreads(now)) {
+            lenientUntil = Double.NEGATIVE_INFINITY; // the standstill was the end of a job, or a stall
+        }
         // An idle thread returns only after a grant to another thread. Short chunks prove little: a batch may be
         // ending.
         if (runTime == sinceGrant && runTime > PATIENCE / 2 && !isLenient(now)) {
             idleThreadsSeenAt = Double.NEGATIVE_INFINITY;
             wereAtWork = true;
-        } else if (isLenient(now - sinceGrant) && !isReported && sinceGrant < PATIENCE_IN_SURGE) {
+        } else if (isLenient(now - sinceGrant) && !isReported && sinceGrant < PATIENCE_UNDER_STRAIN) {
             idleThreadsSeenAt = now;
         }
-        if (meanRunTime == 0) {
+        if (meanRunTime == 0 || (isReported && runTime > PATIENCE)) {
             lenientUntil = Double.NEGATIVE_INFINITY; // the workers were slow, and not gone
         }
         // A thread that asks again after a long time has probably been idle.
@@ -68,9 +71,9 @@ final class TurnTimeout {
      * @param seconds the time since a turn of the app began or ended
      * @param oldestRunTime for how long the app's oldest turn has run
      */
-    void recordStandstill(double seconds, double oldestRunTime, boolean isSurging, double now) {
-        if (expectsSlowChunks(isSurging, now)) {
-            if (!reportsEnds && !isLenient(now) && seconds > PATIENCE && oldestRunTime > seconds(isSurging, now)) {
+    void recordStandstill(double seconds, double oldestRunTime, boolean isStrained, double now) {
+        if (expectsSlowChunks(isStrained, now)) {
+            if (!reportsEnds && !isLenient(now) && seconds > PATIENCE && oldestRunTime > seconds(isStrained, now)) {
                 lenientUntil = now + PATIENCE;
             }
             return;
@@ -100,18 +103,22 @@ final class TurnTimeout {
         return now < lenientUntil || (meanRunTime == 0 && Double.isFinite(lenientUntil));
     }
 
-    double seconds(boolean isSurging, double now) {
+    double seconds(boolean isStrained, double now) {
         if (isLenient(now)) {
             return MIN_TIMEOUT;
         }
-        if (!expectsSlowChunks(isSurging, now)) {
+        if (!expectsSlowChunks(isStrained, now)) {
             return strictTimeout();
         }
-        return reportsEnds ? MAX_TIMEOUT : Math.clamp(MARGIN * meanRunTime, PATIENCE_IN_SURGE, MAX_TIMEOUT);
+        return reportsEnds ? MAX_TIMEOUT : Math.clamp(MARGIN * meanRunTime, PATIENCE_UNDER_STRAIN, MAX_TIMEOUT);
     }
 
-    private boolean expectsSlowChunks(boolean isSurging, double now) {
-        return isSurging && now - idleThreadsSeenAt > LENIENCE_PER_STANDSTILL * PATIENCE;
+    private boolean expectsSlowChunks(boolean isStrained, double now) {
+        return isStrained && !hasShownIdleThreads(now);
+    }
+
+    private boolean hasShownIdleThreads(double now) {
+        return now - idleThreadsSeenAt < LENIENCE_PER_STANDSTILL * PATIENCE;
     }
 
     /** Returns for how long a turn usually runs before it ends or times out. */

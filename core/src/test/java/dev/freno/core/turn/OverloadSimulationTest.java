@@ -81,6 +81,35 @@ class OverloadSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"WAIT, 0.5, 0", "BLOCK, 0, 1", "WAIT, 0, 1"})
+    void applicationCatchesUpBesideTurnsThatShowLittleOfTheirSlowdown(Gate gate, double computeTime, double tail) {
+        assertRecovery(150, store -> {
+            addJob(store, gate, 16, 0.16).computeTime = computeTime;
+            store.heavyTail = tail;
+            store.primary.stall(20, 50, 0.8);
+        });
+    }
+
+    @Test
+    void nextJobOnTheSameThreadsSparesTheApplication() {
+        // At the end of the first job, its workers looked like idle threads, so the primary did not limit the next job.
+        assertRecovery(60, store -> {
+            addJob(store, Gate.WAIT, 16, 0.16).pause = time -> time > 10 ? Math.max(0, 20 - time) : 0;
+            store.primary.stall(17, 32, 0.8);
+        });
+    }
+
+    @Test
+    void jobWhoseChunksSlowEachOtherRegainsItsSpeedBesideABusierApplication() {
+        assertLagAndSpeed(1, 0.7, store -> {
+            addJob(store, Gate.BLOCK, 8, 0.1).chunkFactor = _ -> 1 + 0.08 * store.runningChunks;
+            store.applicationSessions = _ -> store.time.now > 0 ? 8 : 2;
+            store.measureWorkFrom = 200;
+            store.seconds = 280;
+        });
+    }
+
     @Test
     void jobThatStartsMinutesIntoAStallSparesTheApplication() {
         assertRecovery(500, store -> {

@@ -142,7 +142,7 @@ final class SimulatedApp {
         store.write(this, duration, sizes.bytesOf(time.now, chunks++), () -> {
             double pauseTime = pause.applyAsDouble(time.now);
             // In a tight loop, a client ends its turn with its next request, unless the block was slow.
-            boolean isTightLoop = reusesTurns && computeTime + pauseTime == 0;
+            boolean isTightLoop = reusesTurns && computeTime + pauseTime == 0 && idleThreads + batchSize == 0;
             if (gate == Gate.BLOCK && time.now + pauseTime >= reusableUntil + (isTightLoop ? 0.2 : 0)) {
                 store.reportDone(worker);
             }

@@ -56,6 +56,7 @@ final class SimulatedStore {
     double measureLagFrom;
     double measureWorkFrom;
     double worstLag;
+    int runningChunks;
     int requests;
     int refusals;
     int primaryQueries;
@@ -79,7 +80,6 @@ final class SimulatedStore {
     private double backlogFill;
     private boolean isBacklogAGuess;
     private final Deque<Consumer<Boolean>> delayedChecks = new ArrayDeque<>();
-    private int runningChunks;
     private int workerIds;
     private double sessionsCountedAt = Double.NEGATIVE_INFINITY;
     private double severalWorkersAt = Double.NEGATIVE_INFINITY;

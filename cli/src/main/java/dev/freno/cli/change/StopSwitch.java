@@ -34,14 +34,12 @@ final class StopSwitch {
     }
 
     /** Returns the message of {@link #requestStopFromOutside}; null if the run has not been stopped in that way. */
-    @Nullable
-    String outsideMessage() {
+    @Nullable String outsideMessage() {
         return stop.isDone() ? stop.join().outsideMessage() : null;
     }
 
     /** Returns why the stop was requested; null if no stop was requested. */
-    @Nullable
-    StopCause stopCause() {
+    @Nullable StopCause stopCause() {
         return stop.isDone() ? stop.join().cause() : null;
     }
 

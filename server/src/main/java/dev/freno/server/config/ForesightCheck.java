@@ -16,8 +16,7 @@ record ForesightCheck(ConfigSection store, Map<String, ConfigSection> sections, 
     private static final String KEY = "Foresight";
 
     /** Returns the warning that concerns the whole store, which {@code freno status} repeats; null if there is none. */
-    @Nullable
-    String reportWarnings() {
+    @Nullable String reportWarnings() {
         String warning = describeUnpacedStore();
         if (warning != null) {
             store.reportWarning(warning);

@@ -44,8 +44,7 @@ public final class WhereClauseDataChecksum {
     /**
      * Computes the checksum before the job's first chunk; null if there are no tables to watch, or they are too large.
      */
-    @Nullable
-    BigInteger computeInitialChecksum(Connection connection) throws SQLException {
+    @Nullable BigInteger computeInitialChecksum(Connection connection) throws SQLException {
         long rows = 0;
         for (ChecksummedTable table : needsScans ? tables : List.<ChecksummedTable>of()) {
             rows += Sql.countRowsUpToLimit(connection, table.name(), Condition.TRUE, MAX_RESCANNED_ROWS + 1);

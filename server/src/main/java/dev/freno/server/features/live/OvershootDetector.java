@@ -63,8 +63,7 @@ final class OvershootDetector {
     }
 
     /** Returns advice without a final full stop after two recent overshoots, and otherwise null. */
-    @Nullable
-    String findAdvice(StoreSpec store, long nowNanos) {
+    @Nullable String findAdvice(StoreSpec store, long nowNanos) {
         if (previous == null || latest == null || nowNanos - previous.atNanos() > REMEMBERED_NANOS) {
             return null;
         }

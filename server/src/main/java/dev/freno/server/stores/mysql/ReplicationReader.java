@@ -334,8 +334,7 @@ final class ReplicationReader {
             return new WritePosition(galera, galera == null || !ServerDialect.isVariableOff(readOnly));
         }
         boolean isMariaDb = dialect.isMariaDb();
-        @Nullable
-        Object[] variables = connection
+        @Nullable Object[] variables = connection
                 .query(
                         isMariaDb
                                 ? "select @@global.read_only, @@log_bin, concat(@@gtid_binlog_pos, ';', @@gtid_binlog_state)"

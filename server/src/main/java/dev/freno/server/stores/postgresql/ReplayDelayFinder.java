@@ -57,8 +57,7 @@ final class ReplayDelayFinder {
      *
      * @param isConnected whether the standby has a running WAL receiver
      */
-    @Nullable
-    ReadingExplanation findDelayCause(boolean isConnected) throws SQLException {
+    @Nullable ReadingExplanation findDelayCause(boolean isConnected) throws SQLException {
         long now = moments.now().nanos();
         if (queriedNanos == 0 || now - queriedNanos > REFRESH_INTERVAL.toNanos()) {
             ReadingExplanation wait = readStartupProcessWaitEvent();

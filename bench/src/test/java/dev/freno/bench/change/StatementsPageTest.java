@@ -159,6 +159,9 @@ class StatementsPageTest {
                         **Instead:** write `WHERE true` for all rows. Remove `ORDER BY` and `RETURNING` if nothing depends on them. Remove
                         `LIMIT` only if all matching rows are to change. To change a certain number of rows, select their keys in a subquery
                         with `LIMIT … OFFSET 0`: freno accepts a `LIMIT` that has an `OFFSET`, or that is in `NOT IN (…)`.
+
+                        One job has the result of one statement. If its changes make further rows match, as when it deletes rows whose parent in
+                        the same table is gone, repeat the command until it changes no row, as the loop did.
                         """,
                         "UPDATE orders SET state = 'old'",
                         "DELETE FROM orders WHERE state = 'old' LIMIT 1000",

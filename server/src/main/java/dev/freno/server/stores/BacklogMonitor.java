@@ -163,7 +163,7 @@ final class BacklogMonitor {
         if (reading instanceof MetricReading.Value lag && !lag.mayJump() && !lag.isLowerBound()) {
             estimators
                     .computeIfAbsent(new Replica(metric, host), _ -> new BacklogEstimator(host, spec.threshold()))
-                    .recordProgress(toSeconds(nowNanos) - lag.value(), toSeconds(nowNanos));
+                    .recordProgress(toSeconds(lag.atNanos()) - lag.value(), toSeconds(nowNanos));
         } else {
             forgetReplica(host, metric);
         }

@@ -108,7 +108,8 @@ public record CheckpointSetup(
             throw new RefusedException(Reason.NEEDS_CHECKPOINT, refusal);
         }
         notices.accept("No checkpoint is saved, because " + problem.split("\n", 2)[0]
-                + ". After a stop, this job starts again from the first row, which is harmless");
+                + ". After a stop, this job starts again from the first row, "
+                + (plan.isDelete() ? "which is harmless" : "and can overwrite values that were written since"));
         return isSafe
                 ? inMemory(plan)
                 : new CheckpointSetup(new InMemoryCheckpointStore(), "", RestartBehavior.REPEATS_SAFELY, refusal);

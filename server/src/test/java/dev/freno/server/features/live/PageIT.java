@@ -669,7 +669,7 @@ class PageIT {
             // The footer moves when the stores have loaded.
             browser.awaitText("h1", "stores");
             browser.click("footer a", "Documentation");
-            browser.awaitText("article", "May this app write to this store now?");
+            browser.awaitText("article", "without leaving your replicas behind");
             inspect("docs", "article", "freno");
             browser.pressKey("/");
             browser.typeText("in an emergency");

@@ -48,8 +48,8 @@ final class TurnTimeout {
         if (sinceGrant > Math.max(PATIENCE, strictTimeout()) && !hasShownIdleThreads(now)) {
             lenientUntil = Double.NEGATIVE_INFINITY; // the standstill was the end of a job, or a stall
         }
-        // An idle thread returns only after a grant to another thread. Short chunks prove little: a batch may be
-        // ending.
+        // An idle thread returns only after a grant to another thread.
+        // A short chunk proves little, because the threads of a pool also return at once within a batch.
         if (runTime == sinceGrant && runTime > PATIENCE / 2 && !isLenient(now)) {
             idleThreadsSeenAt = Double.NEGATIVE_INFINITY;
             wereAtWork = true;

@@ -25,8 +25,8 @@ final class PoolExhaustion {
     /** Samples that are closer together would show the same requests. */
     private static final double SECONDS_BETWEEN_SAMPLES = 0.09;
 
-    // The variance of a count of independent requests equals its mean. These shares of that begin and end an
-    // exhaustion.
+    // The variance of a count of independent requests equals its mean.
+    // An exhaustion begins below the first of these shares of the mean, and ends above the second.
     private static final double STEADY_VARIANCE = 0.125;
     private static final double FREE_VARIANCE = 0.5;
 

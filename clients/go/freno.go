@@ -227,7 +227,7 @@ func (p *Permission) RetryAfter(ctx context.Context) (time.Duration, error) {
 }
 
 // mergeStores returns each store once. All workers take their turns in this order, so that two workers cannot block
-// each other. The own stores must already be in that order.
+// each other. The slice own must already be in that order.
 func mergeStores(own, others []*storeChecks) []*storeChecks {
 	if len(others) == 0 {
 		return own
@@ -400,8 +400,8 @@ func (t *turn) end() {
 	t.store, t.permittedAt = nil, time.Time{}
 }
 
-// leaveChunk ends the turn. A tight loop of short chunks parks its turn instead, until its next request. That turn
-// ends unless the worker soon waits again.
+// leaveChunk ends the turn. In a tight loop of short chunks, the worker keeps ("parks") the turn for its next chunk
+// instead, which saves a request. A timer ends a parked turn if no chunk follows.
 func (t *turn) leaveChunk(began time.Time, mayPark bool) {
 	isShort := t.store != nil && time.Since(t.reusableUntil) < timeOfLongChunk
 	if mayPark && isShort && began.Sub(t.chunkEnded) < timeBetweenRows {

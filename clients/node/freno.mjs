@@ -24,7 +24,8 @@ const MILLIS_PER_QUESTION = 3000;
 const MILLIS_TO_END_TURN = 500;
 const MILLIS_BETWEEN_TURN_REQUESTS = 50; // prevents a busy loop if a node answers NO_TURN without waiting
 const MILLIS_BETWEEN_ROWS = 5; // blocks that follow each other this closely are a loop over rows
-// A block that outlasts its turn by this much reports its end, or the node would take its worker for idle.
+// If a block ends this long after its turn's reuse time, the client ends the turn at once, even in a tight loop.
+// Without that request, the node could not tell a slow write from an idle worker.
 const MILLIS_OF_LONG_BLOCK = 200;
 // A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 const MILLIS_TO_REPEAT_RULE = 30_000;
@@ -357,7 +358,8 @@ class Worker {
   }
 
   /**
-   * A tight loop of short blocks parks its turn until its next request. That turn ends unless the worker soon waits again.
+   * In a tight loop of short blocks, the worker keeps ("parks") the turn for its next block, which saves a request. A
+   * timer ends a parked turn if no block follows.
    *
    * @param {number} began
    * @param {boolean} mayPark

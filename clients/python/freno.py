@@ -44,7 +44,8 @@ _SECONDS_PER_QUESTION = 3
 _SECONDS_TO_END_TURN = 0.5
 _SECONDS_BETWEEN_TURN_REQUESTS = 0.05  # prevents a busy loop if a node answers NO_TURN without waiting
 _SECONDS_BETWEEN_ROWS = 0.005  # blocks that follow each other this closely are a loop over rows
-# A block that outlasts its turn by this much reports its end, or the node would take its worker for idle.
+# If a block ends this long after its turn's reuse time, the client ends the turn at once, even in a tight loop.
+# Without that request, the node could not tell a slow write from an idle worker.
 _SECONDS_OF_LONG_BLOCK = 0.2
 # A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 _SECONDS_TO_REPEAT_RULE = 30

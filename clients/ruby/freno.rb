@@ -139,7 +139,8 @@ module Freno
     include Clock
 
     SECONDS_BETWEEN_ROWS = 0.005 # blocks that follow each other this closely are a loop over rows
-    # A block that outlasts its turn by this much reports its end, or the node would take its worker for idle.
+    # If a block ends this long after its turn's reuse time, the client ends the turn at once, even in a tight loop.
+    # Without that request, the node could not tell a slow write from an idle worker.
     SECONDS_OF_LONG_BLOCK = 0.2
 
     attr_reader :worker_id

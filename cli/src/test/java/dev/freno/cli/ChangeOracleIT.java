@@ -18,7 +18,10 @@ class ChangeOracleIT {
     private static final long SEED = Long.getLong("oracle.seed", 1);
     private static final int CASES = Integer.getInteger("oracle.cases", 6);
 
-    /** The share of the good places. Without this minimum, a command that refuses all cases would pass. */
+    /**
+     * The share of the statements with a well-placed {@code {chunk}} that freno must accept. Without this minimum, a
+     * command that refuses all cases would pass.
+     */
     private static final double LEAST_ACCEPTED_SHARE = 0.6;
 
     @ParameterizedTest

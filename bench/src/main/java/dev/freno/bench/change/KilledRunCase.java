@@ -49,7 +49,10 @@ final class KilledRunCase implements TestCaseRun {
     private static final String REFUND_FEES = "update accounts set fees = 0, refunds = 1 where fees = 1 and id % 5 = 0";
     private static final String UNDO_REFUNDS = "update accounts set fees = fees + 1, refunds = 0 where refunds = 1";
 
-    /** Of this many consecutive seeds, one kills in each phase of two jobs, and one in the maintenance after a single job. */
+    /**
+     * The number of moments for the kill, which consecutive seeds cycle through: each {@link Phase} of a script with
+     * two jobs, and the maintenance after a single job.
+     */
     static final int VARIANTS = Phase.values().length + 1;
 
     private static final int ROWS = 300;

@@ -31,7 +31,10 @@ final class WorkerClient implements AutoCloseable {
     /** Blocks that follow each other this closely are a loop over rows, and keep their turn until the next request. */
     private static final double LOOP_GAP_SECONDS = 0.005;
 
-    /** A block that outlasts its turn by this much reports its end even in such a loop. */
+    /**
+     * If a block ends this long after its turn's reuse time, the worker ends the turn at once, even in a loop over
+     * rows. The real clients do so, too, so that the node can tell a slow write from an idle worker.
+     */
     private static final double LONG_BLOCK_SECONDS = 0.2;
 
     private final List<SimpleHttpClient> nodes = new ArrayList<>();

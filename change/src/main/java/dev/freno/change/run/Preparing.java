@@ -26,7 +26,10 @@ public record Preparing(ChangeTask task, @Nullable GuardedPlan checkedPlan) impl
         return Transition.to(new Opening(planned));
     }
 
-    /** The search also passes the rows that the job has just deleted, so quick first chunks prove little about later ones. */
+    /**
+     * Warns, and lets the chunks grow slowly, if the table has no unique key. A replica then scans for each changed
+     * row, past the rows that the job has just deleted, so later chunks take longer than the first ones.
+     */
     private static void prepareForSearchingReplicas(JobContext context, ChangePlan plan) throws SQLException {
         TransactionRunner transactions = context.transactions();
         if (!plan.key().isUnique()

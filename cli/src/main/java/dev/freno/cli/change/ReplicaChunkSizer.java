@@ -64,7 +64,7 @@ final class ReplicaChunkSizer implements ThrottleListener {
 
     @Override
     public void waited(Duration time, Answer why) {
-        // The end of any other wait only shows that the lag is within the threshold.
+        // Only a wait for a turn provides a usable lag. After any other wait, assume the worst allowed value.
         recordLag(why.isTurn() ? why.value().orElse(threshold) : threshold, time);
     }
 

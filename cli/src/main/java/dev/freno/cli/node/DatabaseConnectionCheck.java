@@ -24,7 +24,10 @@ final class DatabaseConnectionCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** The first values can date from before freno has found the whole topology, such as the primary above a relay. */
+    /**
+     * For how many polls the readings must be complete. The first values can date from before freno has found the
+     * whole topology, such as the primary above a relay.
+     */
     private static final int SETTLING_POLLS = 10;
 
     private DatabaseConnectionCheck() {}

@@ -59,7 +59,10 @@ final class RulesLeftBehind {
                   rm %s""".formatted(commands, ShellWords.quote(file.toString())));
     }
 
-    /** Alertmanager repeats its own throttles, and a new node has no server to forget. */
+    /**
+     * Returns whether an operator has to set the rule again. Alertmanager sends its alerts again by itself, and a
+     * command to forget a server concerns only the old node's list of known servers.
+     */
     private static boolean isOperatorsRule(Rule rule) {
         return switch (rule) {
             case Throttle throttle -> throttle.alert() == null;

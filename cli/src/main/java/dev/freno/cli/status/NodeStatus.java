@@ -301,7 +301,10 @@ public final class NodeStatus {
             return cause.isEmpty() ? status.message() : cause + (detail.isEmpty() ? "" : " (" + detail + ")");
         }
 
-        /** Returns what a value without a unit counts. Empty if that is unknown, or is part of the refusal's cause. */
+        /**
+         * Returns the meaning of a value that has no unit, such as running threads. Empty if the meaning is unknown,
+         * or if the store refuses writes, because the refusal's cause then includes it.
+         */
         String explainPlainNumber() {
             return acceptsWrites() && DisplayFormat.nullToEmpty(status.unit()).isEmpty()
                     ? findDetailOfDecidingHost()

@@ -42,7 +42,10 @@ final class TurnBlock implements Throttler.Turn {
         return this;
     }
 
-    /** A tight loop of short blocks parks its turns until its next request. */
+    /**
+     * Ends the block's turns. In a tight loop of short blocks, the thread keeps ("parks") the turns for its next
+     * block instead, which saves a request for each row. A timer ends a parked turn if no block follows.
+     */
     @Override
     public void close() {
         addedStores.forEach(openStores::remove);

@@ -18,7 +18,10 @@ final class Worker {
     /** Blocks of work that follow each other this closely are a loop over rows. */
     private static final long BETWEEN_ROWS_NANOS = Duration.ofMillis(5).toNanos();
 
-    /** A block that outlasts its turn by this much reports its end, or the node would take its worker for idle. */
+    /**
+     * If a block ends this long after its turn's reuse time, the client ends the turn at once, even in a tight loop.
+     * Without that request, the node could not tell a slow write from an idle worker.
+     */
     private static final long LONG_BLOCK_NANOS = Duration.ofMillis(200).toNanos();
 
     private static final AtomicLong LAST_NUMBER = new AtomicLong();

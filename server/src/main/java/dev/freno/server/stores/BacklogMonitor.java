@@ -29,7 +29,7 @@ final class BacklogMonitor {
     /** Writes count as large once they fill this share of a replica's backlog. */
     private static final double FILL_OF_LARGE_WRITES = 0.1;
 
-    /** How soon a store looks again for the count that another store is reading. */
+    /** While another store queries the same primary's bytes, this store polls for the result at this interval. */
     private static final long SHARED_COUNT_POLL_NANOS = Duration.ofMillis(2).toNanos();
 
     private final SharedByteCounts sharedCounts;
@@ -111,7 +111,10 @@ final class BacklogMonitor {
         source = null;
     }
 
-    /** A new privilege or a restored password takes effect only with a new login. */
+    /**
+     * Closes the counting connection if the server has rejected it or its query, because a new privilege or a
+     * restored password takes effect only with a new login.
+     */
     void retryRejectedCounts() {
         if (sampler.isRejected()) {
             stopCounts();

@@ -20,7 +20,10 @@ final class PrimarySessionSampler {
     /** The server lists all its sessions for a count, so with thousands of sessions, the counts are further apart. */
     private static final int PAUSE_PER_QUERY_TIME = 10;
 
-    /** A count also fails if an overloaded primary is too slow for it, so the pauses reach this length only gradually. */
+    /**
+     * The longest pause after a failed count of sessions. The pauses grow gradually, because a count can also time
+     * out on an overloaded primary, when it is needed most.
+     */
     private static final long MAX_RETRY_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final LiveStore live;

@@ -22,7 +22,10 @@ final class WrittenBytesSampler {
     private static final long SHORTEST_NANOS = Duration.ofMillis(10).toNanos();
     private static final long LONGEST_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** Otherwise, the bytes are counted after each check, and this much later: just before gh-ost's next check. */
+    /**
+     * While no burst is likely, the bytes are counted after each check, and again this much later, which is just
+     * before gh-ost's next check.
+     */
     private static final long LIGHT_WRITES_NANOS = Duration.ofMillis(70).toNanos();
 
     /** For how long a burst stays likely. A job that was refused returns within this time. */

@@ -9,8 +9,8 @@ import java.util.Deque;
  * exhausted pool of 8 shows 8 each time. That needs no normal count, so it also works if the job starts during a stall, and
  * however long the stall lasts.
  *
- * <p>Reports, replicas and abandoned transactions are constant, too. So a steady count is only a suspicion, which a count of the
- * requests that have begun recently must confirm. Not thread-safe.
+ * <p>Long queries, replication connections and abandoned transactions give a constant count, too. So a second count,
+ * of only the statements that have begun recently, must confirm the exhaustion. Not thread-safe.
  */
 final class PoolExhaustion {
     /** Fewer sessions that are always active are more likely a few batch workers. */
@@ -25,8 +25,8 @@ final class PoolExhaustion {
     /** Samples that are closer together would show the same requests. */
     private static final double SECONDS_BETWEEN_SAMPLES = 0.09;
 
-    // The variance of a count of independent requests equals its mean.
-    // An exhaustion begins below the first of these shares of the mean, and ends above the second.
+    // With free connections, the number of active sessions has a Poisson distribution, whose variance equals its
+    // mean. An exhaustion begins if variance / mean falls to STEADY_VARIANCE, and ends above FREE_VARIANCE.
     private static final double STEADY_VARIANCE = 0.125;
     private static final double FREE_VARIANCE = 0.5;
 

@@ -19,7 +19,7 @@ import java.util.LongSummaryStatistics;
  * <p>Pure: all times are parameters, in seconds. Not thread-safe.
  */
 public final class ReplicaChunkLimit {
-    /** The limit before any measurement, for each second of the threshold. */
+    /** The rows of a chunk before any measurement, for each second of the lag threshold. */
     private static final double FIRST_ROWS = 100;
 
     private static final double FEWEST_ROWS = 10;
@@ -28,7 +28,7 @@ public final class ReplicaChunkLimit {
     /** A chunk for which the replicas need more than this share of the threshold is an overshoot. */
     private static final double OVERSHOOT = 0.45;
 
-    /** A delay spans a probe of the primary and one of the replica, so a shorter time cannot be measured. */
+    /** The shortest measurable replication delay: one probe of the primary, and then one of the replica. */
     private static final double RESOLUTION = 0.1;
 
     /** The job waits while more rows than those of this many full chunks are queued on a replica. */
@@ -61,7 +61,8 @@ public final class ReplicaChunkLimit {
     private double recentRows;
     private double recentTime;
 
-    // Both are 0 once a smaller chunk has shown whether the job had caused the overshoot.
+    // The row limit before the last overshoot, and the replicas' time for that chunk. Both return to 0 once a smaller
+    // chunk has shown whether the job had caused the overshoot.
     private double limitBeforeOvershoot;
     private double timeOfOvershoot;
 
@@ -151,7 +152,7 @@ public final class ReplicaChunkLimit {
             recentRows = 0;
             recentTime = 0;
         } else if (recentRows > chunkRows) {
-            // The delay of a single chunk may be all distance or all work, so it raises no limit.
+            // One chunk cannot tell network latency from the time to apply rows, so only several raise the limit.
             limit = Math.max(limit, recentRows * allowedTime / Math.max(RESOLUTION, recentTime));
         }
     }

@@ -258,7 +258,10 @@ public final class StoreJsonRenderer {
         return present.isEmpty() ? null : String.join(". Also, ", present);
     }
 
-    /** A primary has a row in each metric that is read from it, so its lag of 0 would list it a second time. */
+    /**
+     * Returns whether the row adds nothing about a host that is already listed with a value. For example, freno reads
+     * several metrics from a PostgreSQL primary, and the primary's own lag of 0 needs no second row.
+     */
     private static boolean repeatsListedHost(HostStatusRow row, List<HostStatusRow> listed) {
         return row.failure() == null
                 && (row.value() == null || row.value() == 0)

@@ -133,7 +133,7 @@ public final class LiveStore {
             return;
         }
         backlogs = latest;
-        // A guess about one replica must not hide that another one is measurably behind.
+        // Prefer a full backlog that is measured to one that is guessed from an assumed speed of the replica.
         Comparator<Backlog> byFill = Comparator.comparing((Backlog backlog) -> backlog.isFull() && !backlog.isGuess())
                 .thenComparingDouble(Backlog::fill)
                 .thenComparingDouble(Backlog::seconds);

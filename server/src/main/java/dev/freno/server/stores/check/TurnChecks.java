@@ -40,7 +40,10 @@ public final class TurnChecks implements AutoCloseable {
      */
     private static final long THROTTLE_PERIOD_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** A ratio of 0.95 leaves an app 200 ms of each period, which a fully reused turn would almost double. */
+    /**
+     * The longest reuse of a throttled app's turn. A throttle with a ratio of 0.95 lets the app write for 200 ms of
+     * each period, and one turn with the usual reuse time would almost double that.
+     */
     private static final int THROTTLED_REUSE_MILLIS = 20;
 
     private final Checker checker;

@@ -59,8 +59,9 @@ public final class WaitingChecks implements AutoCloseable {
     public static final Duration REVIEW_INTERVAL = Duration.ofNanos(Decision.LOW_PRIORITY_MARK_NANOS / 2);
 
     /**
-     * Long enough for a replica to apply a batch, and for a probe of the primary and of the replica to show that. gh-ost,
-     * and a node that has forwarded the check, wait for a second.
+     * The longest delay of a check that only a guessed backlog refuses, before the replica's speed is measured. In
+     * this time, a replica can apply a batch, and probes can show that. It must stay below one second, the timeout of
+     * gh-ost and of a node that forwards a check.
      */
     private static final long MAX_GUESS_NANOS = Duration.ofMillis(200).toNanos();
 
@@ -84,7 +85,7 @@ public final class WaitingChecks implements AutoCloseable {
         private final CheckRequest request;
         private final RandomGenerator draw;
         private final String client;
-        /** Whether the client has not asked to wait, so that any refusal other than a guess ends the wait. */
+        /** True if the client has not asked to wait. The check then waits only while a guessed backlog refuses it. */
         private final boolean waitsOnlyForGuess;
 
         private final CompletableFuture<CheckVerdict> verdict = new CompletableFuture<>();

@@ -95,7 +95,10 @@ final class MySqlMetricReader {
         };
     }
 
-    /** This metric replaces the lag without the operator's doing, so its number needs an explanation. */
+    /**
+     * Labels the value as a number of threads. freno switches to this metric by itself while no replica counts, so an
+     * operator could take the value for seconds of lag.
+     */
     private static MetricReading withNoteOnThreads(MetricReading threads) {
         return threads instanceof MetricReading.Value value
                 ? new MetricReading.Value(

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * store depends on another one: a store that finds no new count here sends its own query. Thread-safe.
  */
 public final class SharedByteCounts {
-    /** The writes since an older count would look like one burst to a store that has just begun to count. */
+    /** Older counts are not shared: a store that begins to count would take all writes since then for one burst. */
     private static final long MAX_AGE_NANOS = Duration.ofMillis(100).toNanos();
 
     /** For how long the other stores wait for the query of one store. */
     private static final long CLAIM_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** Each restart of a server leaves an entry behind. */
+    /** Limits the remembered counts, because each restart of a server leaves an unused entry behind. */
     private static final int MAX_SERVERS = 10_000;
 
     private final Map<String, Count> counts = new ConcurrentHashMap<>();

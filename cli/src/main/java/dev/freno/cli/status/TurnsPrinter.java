@@ -23,7 +23,7 @@ final class TurnsPrinter {
         if (explanation.turns().isEmpty()) {
             return;
         }
-        Table table = new Table("APP", "RUNNING", "WAITING", "PACE SET BY");
+        Table table = new Table("APP", "RUNNING", "WAITING", "SLOWED BY");
         for (AppWorkers workers : explanation.turns()) {
             table.addRow(
                     workers.app(),
@@ -39,9 +39,9 @@ final class TurnsPrinter {
     private static String describeLimit(String limit) {
         return switch (limit) {
             case "NONE" -> "-";
-            case "REPLICA" -> "a replica";
-            case "PRIMARY" -> "the primary";
-            case "PRIORITY" -> "apps of higher priority";
+            case "REPLICA" -> "turns, paced by a replica";
+            case "PRIMARY" -> "turns, paced by the primary";
+            case "PRIORITY" -> "turns of higher priority";
             case "RULE" -> "a rule";
             case "STORE" -> "the store's refusal";
             default -> limit;

@@ -4,9 +4,9 @@ import { cells, h, list, say, table } from "./dom.js";
 import * as words from "./words.js";
 
 const limits = {
-  REPLICA: "a replica",
-  PRIMARY: "the primary",
-  PRIORITY: "apps of higher priority",
+  REPLICA: "turns, paced by a replica",
+  PRIMARY: "turns, paced by the primary",
+  PRIORITY: "turns of higher priority",
   RULE: "a rule",
   STORE: "the store's refusal",
 };
@@ -30,7 +30,7 @@ export function turnsTable() {
     "div.turns",
     null,
     h("h2", null, "Workers that take turns"),
-    table(["App", "Running", "Waiting", "Pace set by"], body),
+    table(["App", "Running", "Waiting", "Slowed by"], body),
   );
   const update = ({ turns = [] }) => {
     element.hidden = !turns.length;

@@ -10,7 +10,7 @@ final class Pacer {
      * The longest pause, in seconds, for replicas that have nothing left to apply. Pauses are computed from delays, and
      * a threshold of a minute would otherwise let one stall stop a job for a further minute.
      */
-    private static final double MAX_IDLE_PAUSE = 1;
+    static final double MAX_IDLE_PAUSE = 1;
 
     /** Grants may follow each other this much faster than the window needs. */
     private static final double PACE = 1.2;

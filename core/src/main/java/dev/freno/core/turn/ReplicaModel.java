@@ -51,6 +51,11 @@ final class ReplicaModel {
         return usualDelay.seconds() - before > Shares.APP_HEADROOM * threshold;
     }
 
+    /** Shortens a drain, because the replicas have no turn left to apply. */
+    void recordAllTurnsApplied(double now) {
+        drainUntil = Math.min(drainUntil, now + Pacer.MAX_IDLE_PAUSE);
+    }
+
     /** The usual delay includes the time to apply one chunk, so it does not hold for the next job. */
     void forgetUsualDelayIfIdle(double now) {
         if (now - appliedAt > Math.min(threshold, AppTurns.IDLE_SECONDS) + lag) {

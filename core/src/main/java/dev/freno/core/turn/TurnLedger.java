@@ -249,6 +249,9 @@ public final class TurnLedger {
                 app.timeout.recordOvershoot();
             }
         }
+        if (unapplied.isEmpty()) {
+            replicas.recordAllTurnsApplied(now);
+        }
     }
 
     private boolean isSaturated(double now) {

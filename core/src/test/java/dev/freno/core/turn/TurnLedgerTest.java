@@ -46,16 +46,20 @@ class TurnLedgerTest {
         assertThat(app.runningTurns()).isOne();
     }
 
-    /** Returns the chunks of 50 ms that one worker starts from second 250 to 260, at a threshold of 60 s. */
     private int countChunks(DoubleUnaryOperator lagByTime) {
+        return countChunks(260, lagByTime);
+    }
+
+    /** Returns the chunks of 50 ms that one worker starts in its last ten seconds, at a threshold of 60 s. */
+    private int countChunks(int seconds, DoubleUnaryOperator lagByTime) {
         int chunks = 0;
-        for (int step = 0; step < 260 * 20; step++) {
+        for (int step = 0; step < seconds * 20; step++) {
             double now = step / 20.0;
             ledger.endTurn("w1", false, now);
             ledger.recordLag(lagByTime.applyAsDouble(now), 60, 0, now);
             if (ledger.requestRoom(app, now) == TurnLimit.NONE) {
                 ledger.grantTurn(app, "w1", false, now);
-                chunks += now >= 250 ? 1 : 0;
+                chunks += now >= seconds - 10 ? 1 : 0;
             }
         }
         return chunks;
@@ -88,6 +92,13 @@ class TurnLedgerTest {
     void jobResumesSoonAfterAStallBelowAHighThreshold() {
         // The pause that drains the replicas lasted longer than the stall, although the replicas had caught up.
         assertThat(countChunks(now -> now > 195 && now < 245 ? now - 195 : 0.1)).isGreaterThan(180);
+    }
+
+    @Test
+    void drainEndsSoonAfterTheReplicasHaveCaughtUp() {
+        // The job stood still for most of a minute beside idle replicas.
+        assertThat(countChunks(395, now -> now < 380 ? Math.clamp(now - 190, 0.1, 45) : 0.1))
+                .isGreaterThan(150);
     }
 
     @Test

@@ -46,7 +46,8 @@ const (
 	timeBetweenTurnRequests = 50 * time.Millisecond
 	// Calls of Turn that follow each other this closely are a loop over rows.
 	timeBetweenRows = 5 * time.Millisecond
-	// A chunk that outlasts its turn by this much reports its end, or the node would take its worker for idle.
+	// Once its turn cannot be reused, a chunk that has taken this long, with its wait, ends the turn even in a loop.
+	// That request costs such a chunk little, and its process may exit before a timer could end the turn.
 	timeOfLongChunk = 200 * time.Millisecond
 	// A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 	timeToRepeatRule   = 30 * time.Second
@@ -403,7 +404,7 @@ func (t *turn) end() {
 // leaveChunk ends the turn. In a tight loop of short chunks, the worker keeps ("parks") the turn for its next chunk
 // instead, which saves a request. A timer ends a parked turn if no chunk follows.
 func (t *turn) leaveChunk(began time.Time, mayPark bool) {
-	isShort := t.store != nil && time.Since(t.reusableUntil) < timeOfLongChunk
+	isShort := t.store != nil && (time.Now().Before(t.reusableUntil) || time.Since(began) < timeOfLongChunk)
 	if mayPark && isShort && began.Sub(t.chunkEnded) < timeBetweenRows {
 		t.endedByTimer = make(chan struct{})
 		t.idleTimer = time.AfterFunc(timeBetweenRows, func() {

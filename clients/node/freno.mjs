@@ -24,8 +24,8 @@ const MILLIS_PER_QUESTION = 3000;
 const MILLIS_TO_END_TURN = 500;
 const MILLIS_BETWEEN_TURN_REQUESTS = 50; // prevents a busy loop if a node answers NO_TURN without waiting
 const MILLIS_BETWEEN_ROWS = 5; // blocks that follow each other this closely are a loop over rows
-// If a block ends this long after its turn's reuse time, the client ends the turn at once, even in a tight loop.
-// Without that request, the node could not tell a slow write from an idle worker.
+// Once its turn cannot be reused, a block that has taken this long, with its wait, ends the turn even in a loop.
+// That request costs such a block little, and its process may exit before a timer could end the turn.
 const MILLIS_OF_LONG_BLOCK = 200;
 // A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 const MILLIS_TO_REPEAT_RULE = 30_000;
@@ -368,7 +368,8 @@ class Worker {
   leaveBlock(began, mayPark) {
     const now = performance.now();
     const isLoop = began - this.#blockEnded < MILLIS_BETWEEN_ROWS;
-    this.#isParked = mayPark && isLoop && this.store !== null && now < this.reusableUntil + MILLIS_OF_LONG_BLOCK;
+    const isShort = now < Math.max(this.reusableUntil, began + MILLIS_OF_LONG_BLOCK);
+    this.#isParked = mayPark && isLoop && isShort && this.store !== null;
     if (!this.#isParked) {
       return this.endTurn().then(() => (this.#blockEnded = performance.now()));
     }

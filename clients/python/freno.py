@@ -44,8 +44,8 @@ _SECONDS_PER_QUESTION = 3
 _SECONDS_TO_END_TURN = 0.5
 _SECONDS_BETWEEN_TURN_REQUESTS = 0.05  # prevents a busy loop if a node answers NO_TURN without waiting
 _SECONDS_BETWEEN_ROWS = 0.005  # blocks that follow each other this closely are a loop over rows
-# If a block ends this long after its turn's reuse time, the client ends the turn at once, even in a tight loop.
-# Without that request, the node could not tell a slow write from an idle worker.
+# Once its turn cannot be reused, a block that has taken this long, with its wait, ends the turn even in a loop.
+# That request costs such a block little, and its process may exit before a timer could end the turn.
 _SECONDS_OF_LONG_BLOCK = 0.2
 # A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 _SECONDS_TO_REPEAT_RULE = 30
@@ -189,7 +189,7 @@ class _Block:
         for turn in self.wait.own_turns + self.wait.borrowed_turns:
             is_loop = self.wait.began - turn.block_ended < _SECONDS_BETWEEN_ROWS
             turn.block_ended = time.monotonic()
-            is_short = turn.block_ended < turn.reusable_until + _SECONDS_OF_LONG_BLOCK
+            is_short = turn.block_ended < max(turn.reusable_until, self.wait.began + _SECONDS_OF_LONG_BLOCK)
             if has_failed or not (is_loop and is_short and turn.store and _process().park_turn(turn)):
                 ending.append(turn)
         return ending

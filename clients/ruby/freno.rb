@@ -139,8 +139,8 @@ module Freno
     include Clock
 
     SECONDS_BETWEEN_ROWS = 0.005 # blocks that follow each other this closely are a loop over rows
-    # If a block ends this long after its turn's reuse time, the client ends the turn at once, even in a tight loop.
-    # Without that request, the node could not tell a slow write from an idle worker.
+    # Once its turn cannot be reused, a block that has taken this long, with its wait, ends the turn even in a loop.
+    # That request costs such a block little, and its process may exit before a timer could end the turn.
     SECONDS_OF_LONG_BLOCK = 0.2
 
     attr_reader :worker_id
@@ -179,7 +179,7 @@ module Freno
     # A tight loop of short blocks keeps its turn until its next request.
     def leave_block(began)
       is_loop = began - @block_ended < SECONDS_BETWEEN_ROWS
-      is_loop && @store && now < @reusable_until + SECONDS_OF_LONG_BLOCK ? park : finish
+      is_loop && @store && now < [@reusable_until, began + SECONDS_OF_LONG_BLOCK].max ? park : finish
       @block_ended = now
     end
 

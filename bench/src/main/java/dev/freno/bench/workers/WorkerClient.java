@@ -31,10 +31,7 @@ final class WorkerClient implements AutoCloseable {
     /** Blocks that follow each other this closely are a loop over rows, and keep their turn until the next request. */
     private static final double LOOP_GAP_SECONDS = 0.005;
 
-    /**
-     * If a block ends this long after its turn's reuse time, the worker ends the turn at once, even in a loop over
-     * rows. The real clients do so, too, so that the node can tell a slow write from an idle worker.
-     */
+    /** As in the real clients, a block that has taken this long, with its wait, ends a turn that cannot be reused. */
     private static final double LONG_BLOCK_SECONDS = 0.2;
 
     private final List<SimpleHttpClient> nodes = new ArrayList<>();
@@ -103,7 +100,8 @@ final class WorkerClient implements AutoCloseable {
 
     /** Reports the end of the turn, if the worker writes in a block. */
     void endChunk() {
-        if (caller() == Caller.BLOCK && !(isLoop && clock.now() < permittedUntil + LONG_BLOCK_SECONDS)) {
+        boolean isShort = clock.now() < Math.max(permittedUntil, blockEnded + LONG_BLOCK_SECONDS);
+        if (caller() == Caller.BLOCK && !(isLoop && isShort)) {
             var _ = counters.countRequest(nodes.getFirst().get(checkPath + "?worker=" + workerId + "&done"));
             permittedUntil = 0;
         }

@@ -15,6 +15,7 @@ final class TurnBlock implements Throttler.Turn {
     private final List<String> addedStores = new ArrayList<>();
     private final List<StoreWorker> workers;
     private final boolean isLoop;
+    private final long beganNanos = System.nanoTime();
 
     /** Call it before the wait, which does not count as a gap between two blocks. */
     TurnBlock(List<StoreWorker> workers) {
@@ -61,7 +62,7 @@ final class TurnBlock implements Throttler.Turn {
 
     private boolean mayParkTurns() {
         for (StoreWorker store : workers) {
-            if (!store.worker().mayParkTurn()) {
+            if (!store.worker().mayParkTurn(beganNanos)) {
                 return false;
             }
         }

@@ -19,8 +19,8 @@ final class Worker {
     private static final long BETWEEN_ROWS_NANOS = Duration.ofMillis(5).toNanos();
 
     /**
-     * If a block ends this long after its turn's reuse time, the client ends the turn at once, even in a tight loop.
-     * Without that request, the node could not tell a slow write from an idle worker.
+     * Once its turn cannot be reused, a block that has taken this long, with its wait, ends the turn even in a loop.
+     * That request costs such a block little, and its process may exit before a timer could end the turn.
      */
     private static final long LONG_BLOCK_NANOS = Duration.ofMillis(200).toNanos();
 
@@ -72,8 +72,8 @@ final class Worker {
     }
 
     /** Returns whether a tight loop may keep the turn after a block that ends now. */
-    boolean mayParkTurn() {
-        return holdsTurn.get() && System.nanoTime() - reusableUntilNanos < LONG_BLOCK_NANOS;
+    boolean mayParkTurn(long blockBeganNanos) {
+        return mayReuseTurn() || (holdsTurn.get() && System.nanoTime() - blockBeganNanos < LONG_BLOCK_NANOS);
     }
 
     boolean holdsTurn() {

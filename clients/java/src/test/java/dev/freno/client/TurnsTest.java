@@ -9,6 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -219,6 +220,28 @@ class TurnsTest {
                 "the end of the last turn",
                 () -> requests.get(requests.size() - 1).equals("done"));
         assertThat(requests).containsSequence("turn", "turn", "turn");
+    }
+
+    /** A process that exited after such a block left its turn running, while the other workers queued for that turn. */
+    @Test
+    void blockThatHasQueuedForItsTurnEndsTheTurnEvenInATightLoop() throws InterruptedException {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        CheckService node = target -> {
+            boolean isDone = target.endsWith("&done");
+            requests.add(isDone ? "done" : "turn");
+            var queue = CompletableFuture.delayedExecutor(isDone ? 0 : 250, TimeUnit.MILLISECONDS);
+            return new Check(target, new CompletableFuture<>())
+                    .answer(TURN)
+                    .reply
+                    .thenApplyAsync(reply -> reply, queue);
+        };
+        Throttler loop = Freno.in(node).throttler("archiver", "main1");
+
+        for (int row = 0; row < 3; row++) {
+            loop.awaitTurn().close();
+        }
+
+        assertThat(requests).containsExactly("turn", "done", "turn", "done", "turn", "done");
     }
 
     /** The last block of a tight loop never ended its turn. */

@@ -51,7 +51,14 @@ class BacklogMonitorTest {
 
     private final ScriptedServer primary = new ScriptedServer(1);
     private final ScriptedServer fast = new ScriptedServer(2).replicatingFrom(primary);
-    private final ScriptedServer slow = new ScriptedServer(3).replicatingFrom(primary);
+    private final ScriptedServer slow = new ScriptedServer(3) {
+        @Override
+        void afterAnswer() {
+            if (answerTime.isPositive()) {
+                freno.advanceTime(answerTime);
+            }
+        }
+    }.replicatingFrom(primary);
     private final SteppedStore.Setup setup = new SteppedStore.Setup();
     private final StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of());
     private final EmbeddedChannel loop = new EmbeddedChannel();
@@ -63,6 +70,7 @@ class BacklogMonitorTest {
     /** Whether a client sends plain checks, as {@code HEAD} does: without asking for the load. */
     private boolean isPolling = true;
 
+    private Duration answerTime = Duration.ZERO;
     private int pollMillis = 10;
     private long bytesPerWrite = 100;
     private boolean isWriting;
@@ -207,6 +215,18 @@ class BacklogMonitorTest {
         assertThat(EventText.describeLongestBacklog(freno.live.backlogs()))
                 .matches("db:3 lacks at least 42 kB, and has applied nothing for 1[12].* s");
         assertThat(freno.live.backlogs().getFirst().seconds()).isGreaterThan(11);
+    }
+
+    @Test
+    void slowProbeIsNoProgressOfAStoppedReplica() {
+        // The replica was reported to need over a minute, and no longer to have applied nothing.
+        start();
+        stallAndWrite(42_000);
+        advanceSeconds(9);
+        answerTime = Duration.ofMillis(100);
+        advanceSeconds(2);
+
+        assertThat(EventText.describeLongestBacklog(freno.live.backlogs())).containsPattern("applied nothing for 1\\d");
     }
 
     @Test

@@ -8,8 +8,8 @@ package dev.freno.core.turn;
  * small share of its time, whatever its habits are. Scenes: {@code WorkerHabitsTest}.
  *
  * <p>On a strained primary, silent workers are more probably slow than idle. Unless the app has recently shown
- * idle threads, the guess then waits longer, and is lenient only briefly, which shows whether workers return at all.
- * Scene: {@code applicationCatchesUpAfterAStall}.
+ * idle or exited workers, the guess then waits longer. Whether the next turns end soon shows if that wait was in vain.
+ * Scenes: {@code applicationCatchesUpAfterAStall} and {@code processForEachTaskKeepsItsSpeedBesideABusierApplication}.
  */
 final class TurnTimeout {
     /** A turn times out after this multiple of the mean run time. */
@@ -28,12 +28,14 @@ final class TurnTimeout {
     private static final double GAIN = 0.1;
 
     private double meanRunTime;
+
+    /** Whether any worker has reported the end of a turn. A tight loop of blocks reports only its first end. */
     private boolean reportsEnds;
     /** Whether silent workers have turned out to be at work, so that only their timeout counts as a standstill. */
     private boolean wereAtWork;
 
     private double lenientUntil = Double.NEGATIVE_INFINITY;
-    private double idleThreadsSeenAt = Double.NEGATIVE_INFINITY;
+    private double idleWorkersSeenAt = Double.NEGATIVE_INFINITY;
 
     /** Returns 0 while no worker has ended a turn. */
     double meanRunTime() {
@@ -45,24 +47,34 @@ final class TurnTimeout {
      * @param sinceGrant the time since the app's latest grant
      */
     void recordEnd(double runTime, boolean isReported, double sinceGrant, double now) {
-        if (sinceGrant > Math.max(PATIENCE, strictTimeout()) && !hasShownIdleThreads(now)) {
-            lenientUntil = Double.NEGATIVE_INFINITY; // the standstill was the end of a job, or a stall
-        }
-        // An idle thread returns only after a grant to another thread.
-        // A short chunk proves little, because the threads of a pool also return at once within a batch.
-        if (runTime == sinceGrant && runTime > PATIENCE / 2 && !isLenient(now)) {
-            idleThreadsSeenAt = Double.NEGATIVE_INFINITY;
-            wereAtWork = true;
-        } else if (isLenient(now - sinceGrant) && !isReported && sinceGrant < PATIENCE_UNDER_STRAIN) {
-            idleThreadsSeenAt = now;
-        }
-        if (meanRunTime == 0 || (isReported && runTime > PATIENCE)) {
-            lenientUntil = Double.NEGATIVE_INFINITY; // the workers were slow, and not gone
-        }
+        reviewSilentWorkers(runTime, isReported, sinceGrant, now);
         // A thread that asks again after a long time has probably been idle.
         double plausible = Math.min(runTime, isReported ? MAX_TIMEOUT : strictTimeout());
         meanRunTime += (meanRunTime == 0 ? 1 : GAIN) * (plausible - meanRunTime);
-        reportsEnds = isReported;
+        reportsEnds |= isReported;
+    }
+
+    /** Concludes from the end of a turn whether the workers that were taken for idle really are idle. */
+    private void reviewSilentWorkers(double runTime, boolean isReported, double sinceGrant, double now) {
+        if (sinceGrant > Math.max(PATIENCE, strictTimeout()) && !hasShownIdleWorkers(now)) {
+            lenientUntil = Double.NEGATIVE_INFINITY; // the standstill was the end of a job, or a stall
+        }
+        boolean wasSlowBlock = isReported && runTime > PATIENCE;
+        // An idle thread returns only after a grant to another thread.
+        // A short chunk proves little, because the threads of a pool also return at once within a batch.
+        boolean wasSlowChunk = runTime == sinceGrant && runTime > PATIENCE / 2 && !isLenient(now);
+        boolean hasTimeoutHelped = reportsEnds
+                ? isLenient(now - PATIENCE) && sinceGrant < PATIENCE
+                : isLenient(now - sinceGrant) && !isReported && sinceGrant < PATIENCE_UNDER_STRAIN;
+        if (wasSlowBlock || wasSlowChunk) {
+            idleWorkersSeenAt = Double.NEGATIVE_INFINITY;
+            wereAtWork = true;
+        } else if (hasTimeoutHelped) {
+            idleWorkersSeenAt = now;
+        }
+        if (wasSlowBlock || meanRunTime == 0) {
+            lenientUntil = Double.NEGATIVE_INFINITY;
+        }
     }
 
     /**
@@ -73,8 +85,9 @@ final class TurnTimeout {
      */
     void recordStandstill(double seconds, double oldestRunTime, boolean isStrained, double now) {
         if (expectsSlowChunks(isStrained, now)) {
-            if (!reportsEnds && !isLenient(now) && seconds > PATIENCE && oldestRunTime > seconds(isStrained, now)) {
-                lenientUntil = now + PATIENCE;
+            if (!isLenient(now) && seconds > PATIENCE && oldestRunTime > seconds(isStrained, now)) {
+                // One further block shows whether blocks end. The threads of a pool return only after all had a turn.
+                lenientUntil = now + (reportsEnds ? 0 : PATIENCE);
             }
             return;
         }
@@ -110,15 +123,15 @@ final class TurnTimeout {
         if (!expectsSlowChunks(isStrained, now)) {
             return strictTimeout();
         }
-        return reportsEnds ? MAX_TIMEOUT : Math.clamp(MARGIN * meanRunTime, PATIENCE_UNDER_STRAIN, MAX_TIMEOUT);
+        return Math.clamp(MARGIN * meanRunTime, PATIENCE_UNDER_STRAIN, MAX_TIMEOUT);
     }
 
     private boolean expectsSlowChunks(boolean isStrained, double now) {
-        return isStrained && !hasShownIdleThreads(now);
+        return isStrained && !hasShownIdleWorkers(now);
     }
 
-    private boolean hasShownIdleThreads(double now) {
-        return now - idleThreadsSeenAt < LENIENCE_PER_STANDSTILL * PATIENCE;
+    private boolean hasShownIdleWorkers(double now) {
+        return now - idleWorkersSeenAt < LENIENCE_PER_STANDSTILL * PATIENCE;
     }
 
     /** Returns for how long a turn usually runs before it ends or times out. */

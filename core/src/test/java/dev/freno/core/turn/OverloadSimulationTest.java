@@ -1,6 +1,7 @@
 package dev.freno.core.turn;
 
 import static dev.freno.core.turn.SceneRuns.assertLagAndSpeed;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.turn.SimulatedApp.Gate;
 import java.util.function.Consumer;
@@ -24,8 +25,8 @@ class OverloadSimulationTest {
     }
 
     /** Judges the application's wait in the last five seconds, and the chunks at once while its requests queue. */
-    private static void assertRecovery(double seconds, Consumer<SimulatedStore> scene) {
-        SceneRuns.ofFewerSeeds(store -> {
+    private static SceneRuns assertRecovery(double seconds, Consumer<SimulatedStore> scene) {
+        return SceneRuns.ofFewerSeeds(store -> {
                     store.seconds = seconds;
                     store.primary = new SimulatedPrimary(store.time);
                     store.primary.measureWaitFrom = seconds - 5;
@@ -108,6 +109,35 @@ class OverloadSimulationTest {
             store.measureWorkFrom = 200;
             store.seconds = 280;
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            gate,  workers, chunks
+            BLOCK, 1,       2
+            BLOCK, 4,       2
+            BLOCK, 16,      2
+            BLOCK, 16,      10
+            BLOCK, 1,       20
+            WAIT,  1,       2
+            """)
+    void processForEachTaskKeepsItsSpeedBesideABusierApplication(Gate gate, int workers, int chunks) {
+        // The turn of a process that had exited looked like a slow block, so each task waited for ten seconds.
+        assertLagAndSpeed(1, 0.55, store -> {
+            addJob(store, gate, workers, 0.1).chunksOfProcess = chunks;
+            store.applicationSessions = _ -> store.time.now > -3 ? 8 : 0.5;
+            store.seconds = 60;
+        });
+    }
+
+    @Test
+    void shortLockWaitsDoNotLiftTheLimitOfBlocksInATightLoop() {
+        // Such blocks report only their first end, so their workers were taken for idle threads.
+        SceneRuns runs = assertRecovery(75, store -> {
+            addJob(store, Gate.BLOCK, 16, 0.02).chunkFactor = time -> time < 20 && time % 1 < 0.03 ? 30 : 1;
+            store.primary.stall(20, 35, 0.8);
+        });
+        assertThat(runs.median(run -> run.chunksInOverload.getAverage())).isLessThan(1.5);
     }
 
     @Test

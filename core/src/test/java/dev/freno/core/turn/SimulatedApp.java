@@ -33,6 +33,9 @@ final class SimulatedApp {
     AppTurns turns = new AppTurns(false);
     Gate gate = Gate.WAIT;
     boolean hasNewWorkerForEachChunk;
+
+    /** If positive, a worker is a forked process that exits after this many chunks, without ending a turn that it has kept. */
+    int chunksOfProcess;
     /** The threads of a pool beyond those that have a chunk. The next chunk goes to the thread that has idled longest. */
     int idleThreads;
     /** If positive, the job hands out this many chunks, and waits for all of them before the next batch. */
@@ -68,6 +71,7 @@ final class SimulatedApp {
     private final double chunkTime;
     private final Deque<String> pool = new ArrayDeque<>();
     private final Map<String, Double> askedAt = new HashMap<>();
+    private final Map<String, Integer> chunksOfLoop = new HashMap<>();
     private int handedOut;
     private int awaitingBatch;
     private boolean wasLastPollAllowed;
@@ -127,30 +131,35 @@ final class SimulatedApp {
     }
 
     void work(String worker, double reuseTime) {
-        timeWaited += time.now - askedAt.remove(worker);
+        double beganAt = askedAt.remove(worker);
+        timeWaited += time.now - beganAt;
         double reusableUntil = time.now + (reusesTurns ? reuseTime : 0);
         if (prepareTime == 0) {
-            runChunk(worker, reusableUntil);
+            runChunk(worker, beganAt, reusableUntil);
         } else {
-            time.after(store.vary(prepareTime), () -> runChunk(worker, reusableUntil));
+            time.after(store.vary(prepareTime), () -> runChunk(worker, beganAt, reusableUntil));
         }
     }
 
-    private void runChunk(String worker, double reusableUntil) {
+    private void runChunk(String worker, double beganAt, double reusableUntil) {
         double duration = chunkTime * chunkFactor.applyAsDouble(time.now);
         timeWorked += duration + computeTime + LOOP_TIME;
         store.write(this, duration, sizes.bytesOf(time.now, chunks++), () -> {
             double pauseTime = pause.applyAsDouble(time.now);
-            // In a tight loop, a client ends its turn with its next request, unless the block was slow.
-            boolean isTightLoop = reusesTurns && computeTime + pauseTime == 0 && idleThreads + batchSize == 0;
-            if (gate == Gate.BLOCK && time.now + pauseTime >= reusableUntil + (isTightLoop ? 0.2 : 0)) {
+            // From the second block of a tight loop on, a client ends its turn with its next request, unless the block
+            // or its wait was slow.
+            boolean mayLoop = reusesTurns && computeTime + pauseTime == 0 && idleThreads + batchSize == 0;
+            int placeInLoop = chunksOfLoop.merge(worker, mayLoop ? 1 : 0, (before, one) -> mayLoop ? before + one : 0);
+            boolean keepsTurn = placeInLoop > 1 && time.now - beganAt < 0.2;
+            boolean exits = chunksOfProcess > 0 && placeInLoop == chunksOfProcess;
+            if (gate == Gate.BLOCK && time.now + pauseTime >= reusableUntil && !keepsTurn) {
                 store.reportDone(worker);
             }
             time.after(time.jitter(computeTime + LOOP_TIME, 0.2) + pauseTime, () -> {
-                if (time.now < reusableUntil) {
-                    runChunk(worker, reusableUntil);
+                if (time.now < reusableUntil && !exits) {
+                    runChunk(worker, time.now, reusableUntil);
                 } else {
-                    pool.add(hasNewWorkerForEachChunk ? store.newWorkerId() : worker);
+                    pool.add(hasNewWorkerForEachChunk || exits ? store.newWorkerId() : worker);
                     handOutChunk();
                 }
             });

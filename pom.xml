@@ -85,7 +85,7 @@
     <!-- How many classes of unit tests run side by side, in one process. -->
     <test.threads>8</test.threads>
     <!-- How many JVMs run a module's integration tests side by side; each takes up to half a gigabyte. Modules with many tests set more.
-      Maven builds two modules at a time, and two cores bear about five of these JVMs. -->
+      Maven builds two modules at a time, and two cores bear about six of these JVMs. -->
     <it.forks>1</it.forks>
     <!-- A digit before the number of each test JVM, so that modules that are tested at the same time get different ports. See FreePorts. -->
     <lab.place/>

@@ -12,8 +12,8 @@
   <description>The oracles, the benchmarks and the demo, apart from what is installed on servers</description>
 
   <properties>
-    <lab.place>6</lab.place>
-    <it.forks>2</it.forks>
+    <lab.place>3</lab.place>
+    <it.forks>3</it.forks>
   </properties>
 
   <dependencies>
@@ -40,6 +40,14 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- The demos take longest, and mostly wait. If they began last, the cores would idle at the end of the build. -->
+          <runOrder>reversealphabetical</runOrder>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

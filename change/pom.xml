@@ -15,7 +15,7 @@
     <!-- The Java client needs this module. -->
     <bytecode.release>17</bytecode.release>
     <lab.place>6</lab.place>
-    <it.forks>2</it.forks>
+    <it.forks>3</it.forks>
   </properties>
 
   <dependencies>

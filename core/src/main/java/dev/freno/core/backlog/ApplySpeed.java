@@ -41,6 +41,11 @@ public final class ApplySpeed {
         return now - behindAt < MEMORY;
     }
 
+    /** Returns whether the replica is clearly faster than a slow one. */
+    boolean isFast(double now) {
+        return bytesPerSecond(now) > MAX_SCATTER * ASSUMED;
+    }
+
     /**
      * Records that the replica has applied further bytes.
      *

@@ -9,7 +9,7 @@ import dev.freno.core.store.InstanceKey;
  *     late, this is at least the time that it has already spent on the next write
  * @param predictedLag the lag that a write would have if it were committed now
  * @param fill the part of the backlog that waiting would remove, as a share of its limit. From 1, jobs wait
- * @param isGuess whether the backlog is full only at a speed that the replica's next position may disprove
+ * @param isGuess whether the backlog is full only by a speed or a short stall that the replica's next position may disprove
  * @param stalledFor for how long the replica has applied nothing; 0 unless its next position is late
  * @param usualDelay the delay of a write that meets no queue
  * @param positionInterval the usual time between two steps of the replica's position

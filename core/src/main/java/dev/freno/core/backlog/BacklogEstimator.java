@@ -152,11 +152,31 @@ public final class BacklogEstimator {
                 Math.max(unappliedBytes / speed.bytesPerSecond(now), isOverdue || isStalled ? busyFor : 0),
                 unapplied.isEmpty() ? 0 : usualDelay.seconds() + queue,
                 Math.max(queue / limit, mustWait ? 1 : 0),
-                queue >= limit && !mustWait && !speed.isKnown(now) && haveLargeWritesStopped(limit, now),
+                (queue >= limit || mustWait) && isGuess(mustWait, limit, now),
                 isStalled ? now - position.reachedAt : 0,
                 usualDelay.seconds(),
                 usualStep.seconds(),
                 speed.bytesPerSecond(now));
+    }
+
+    /**
+     * Returns whether the replica's next position may show that a full backlog was a false alarm. That is so if its speed
+     * is only assumed, or if a fast replica has only just stalled, which also lowers its measured speed.
+     * Scene: {@code shortStallsOfTheReplicaHardlyCauseRefusals}.
+     */
+    private boolean isGuess(boolean mustWait, double limit, double now) {
+        boolean isAssumed = !mustWait && !speed.isKnown(now);
+        boolean hasJustStalled = speed.isFast(now) && now - position.appliedUntil < limit;
+        return (isAssumed && haveLargeWritesStopped(limit, now)) || (hasJustStalled && isQuietSinceHold(now));
+    }
+
+    /** gh-ost keeps writing while its check is unanswered, and so must be refused at once. */
+    private boolean isQuietSinceHold(double now) {
+        double bytes = unapplied.stream()
+                .filter(write -> write.countedAt > heldSince + UsualDelay.RESOLUTION / 2)
+                .mapToDouble(Write::bytes)
+                .sum();
+        return bytes / speed.bytesPerSecond(now) < UsualDelay.RESOLUTION / 2;
     }
 
     /**

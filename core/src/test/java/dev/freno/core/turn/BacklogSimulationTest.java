@@ -213,4 +213,13 @@ class BacklogSimulationTest {
             store.measureLagFrom = measureLagFrom;
         });
     }
+
+    @ParameterizedTest
+    @CsvSource({"GHOST, 1, 1e6", "GEM, 16, 25e4"})
+    void plainChecksKeepTheLagOfAFastReplicaLow(Gate gate, int workers, double bytes) {
+        SceneRuns.assertLagAndSpeed(1.7, 0.8, store -> {
+            addJob(store, gate, workers, 0.02, (_, _) -> bytes);
+            store.bytesPerSecond = _ -> 1e7;
+        });
+    }
 }

@@ -67,6 +67,18 @@ class HealthyStoreSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.2", "0.25", "0.3"})
+    void shortStallsOfTheReplicaHardlyCauseRefusals(double stall) {
+        // The speed during a stall counted as measured, so the next batch filled the backlog.
+        SceneRuns.of(store -> {
+                    addJob(store, Gate.GEM, 1, 0.02, 1.8e6).computeTime = 0.05;
+                    store.isPrimaryQuiet = false;
+                    store.bytesPerSecond = time -> time % 5 > 4.93 ? 1.8e6 / stall : 6e7;
+                })
+                .assertAtMost("refusals", run -> run.refusals, 1);
+    }
+
     @Test
     void batchesAreNotRefusedBesideADistantReplica() {
         // The replica's speed was forgotten in each pause, so each batch began with refusals.

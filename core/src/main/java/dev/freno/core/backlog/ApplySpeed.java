@@ -41,7 +41,7 @@ public final class ApplySpeed {
         return now - behindAt < MEMORY;
     }
 
-    /** Returns whether the replica is clearly faster than a slow one. */
+    /** Returns whether the replica is clearly faster than {@link #ASSUMED}. */
     boolean isFast(double now) {
         return bytesPerSecond(now) > MAX_SCATTER * ASSUMED;
     }

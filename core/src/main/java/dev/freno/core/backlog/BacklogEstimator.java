@@ -166,7 +166,9 @@ public final class BacklogEstimator {
      */
     private boolean isGuess(boolean mustWait, double limit, double now) {
         boolean isAssumed = !mustWait && !speed.isKnown(now);
-        boolean hasJustStalled = speed.isFast(now) && now - position.appliedUntil < limit;
+        // A stall during one tiny write gives a speed at which the next batch would take minutes.
+        boolean mayBeFast = speed.isFast(now) || queueEmptyAt - now > 2 * threshold;
+        boolean hasJustStalled = mayBeFast && now - position.appliedUntil < Math.min(limit, 5 * UsualDelay.RESOLUTION);
         return (isAssumed && haveLargeWritesStopped(limit, now)) || (hasJustStalled && isQuietSinceHold(now));
     }
 
@@ -176,7 +178,7 @@ public final class BacklogEstimator {
                 .filter(write -> write.countedAt > heldSince + UsualDelay.RESOLUTION / 2)
                 .mapToDouble(Write::bytes)
                 .sum();
-        return bytes / speed.bytesPerSecond(now) < UsualDelay.RESOLUTION / 2;
+        return bytes / speed.bytesPerSecond(now) < Math.max(UsualDelay.RESOLUTION / 2, (queueEmptyAt - now) / 100);
     }
 
     /**

@@ -111,6 +111,20 @@ class BacklogEstimatorTest {
     }
 
     @Test
+    void batchAfterAStallDuringATinyWriteIsAGuess() {
+        // A replica that kept up was said to need 19 minutes for the batch, and the job's check was refused at once.
+        write(1, 20e6, 1);
+        estimator.recordWrite(300, now + 0.01);
+        now += 0.3;
+        estimator.recordProgress(now - 0.05, now);
+        assertThat(afterBurst(1.8e6).seconds()).isGreaterThan(60);
+
+        estimator.recordProgress(now - 0.05, now);
+        now += 0.08;
+        assertThat(afterBurst(300).isGuess()).isTrue();
+    }
+
+    @Test
     void backlogOfAReplicaThatHasJustBeenBehindIsNoGuess() {
         write(1, 4e6, 2);
         estimator.recordProgress(now, now + 1);

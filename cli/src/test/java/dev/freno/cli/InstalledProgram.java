@@ -26,16 +26,6 @@ final class InstalledProgram {
     /** Recording the archives costs more than it saves in the few processes that the quick tests start. */
     private static final boolean SKIPS_ARCHIVES = Boolean.getBoolean("freno.skipArchives");
 
-    /**
-     * The tests start hundreds of processes that each run for seconds. By default, such a process spends a third of its
-     * CPU time on compiling code that it hardly uses, and on moving the class archive to a random address.
-     */
-    private static final List<String> SHORT_RUN_OPTIONS = List.of(
-            "-XX:TieredStopAtLevel=1",
-            "-XX:CompileThresholdScaling=10",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:ArchiveRelocationMode=0");
-
     private InstalledProgram() {}
 
     /** Returns the command line that starts freno in a separate JVM, without freno's arguments. */
@@ -46,7 +36,8 @@ final class InstalledProgram {
     /** @param jvmOptions further options for the JVM, which must not contain spaces */
     static List<String> commandLine(List<String> jvmOptions) {
         List<String> options = new ArrayList<>(jvmOptions);
-        options.addAll(SHORT_RUN_OPTIONS);
+        // A dozen of these processes run at once, each for seconds, so the optimizing compiler would only waste CPU.
+        options.add("-XX:TieredStopAtLevel=1");
         if (System.getProperty(JAR) != null) {
             return List.of(
                     "/usr/bin/env", "FRENO_JAVA_OPTS=" + String.join(" ", options), installDirectory() + "/bin/freno");

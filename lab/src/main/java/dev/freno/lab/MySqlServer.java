@@ -45,11 +45,6 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
                 "--server-id=" + id,
                 "--socket=" + directory.path().resolve("socket"),
                 "--mysqlx=OFF",
-                // freno reads none of these statistics, whose tables take a third of a small server's memory.
-                "--performance-schema-error-size=0",
-                "--performance-schema-digests-size=0",
-                "--performance-schema-events-statements-history-long-size=0",
-                "--performance-schema-events-statements-history-size=0",
                 "--skip-name-resolve",
                 "--log-bin=binlog",
                 "--relay-log=relay",

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Kills jobs, or starts them twice, at random moments. {@code -Dfaults.moments=50} sets the number of moments for each
- * kind of job, and {@code -Dfaults.seed=7} selects other moments.
+ * kind of job, and {@code -Dfaults.seed=7} selects other moments. The two faults alternate, so that each job and each
+ * server meets both even with one moment. The oracles of the module {@code bench} try many more moments within one JVM.
  */
 @Tag("slow")
 class ChangeFaultsIT {
@@ -38,21 +39,13 @@ class ChangeFaultsIT {
         List<String> failures = new ArrayList<>();
         try (TwinDatabases databases = TwinDatabases.start(kind);
                 ChangeFaultInjector faults = new ChangeFaultInjector(databases, directory, SEED)) {
-            for (ChangeFaultInjector.TestJob work : ChangeFaultInjector.TestJob.values()) {
-                long usualNanos;
-                try {
-                    usualNanos = faults.timeUndisturbedRun(work);
-                } catch (AssertionError wrong) {
-                    failures.add(String.valueOf(wrong.getMessage()));
-                    continue;
-                }
-                for (int round = 0; round < MOMENTS; round++) {
-                    attempt(failures, faults, usualNanos, moment -> faults.killAndResume(work, moment));
-                    attempt(
-                            failures,
-                            faults,
-                            usualNanos,
-                            moment -> faults.startConcurrentRun(work, moment, usualNanos));
+            long usualNanos = faults.timeUndisturbedRun(ChangeFaultInjector.TestJob.MOVE);
+            for (int round = 0; round < MOMENTS; round++) {
+                for (ChangeFaultInjector.TestJob work : ChangeFaultInjector.TestJob.values()) {
+                    Fault fault = (kind.ordinal() + work.ordinal() + round) % 2 == 0
+                            ? moment -> faults.killAndResume(work, moment)
+                            : moment -> faults.startConcurrentRun(work, moment, usualNanos);
+                    attempt(failures, faults, usualNanos, fault);
                 }
             }
         }

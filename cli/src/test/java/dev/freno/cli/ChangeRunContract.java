@@ -84,8 +84,7 @@ abstract class ChangeRunContract {
     }
 
     /** @param wrapper a command that starts freno, such as {@code env} */
-    private FrenoProcess startChangeCommandThrough(
-            List<String> wrapper, String account, Path directory, String... work) {
+    final FrenoProcess startChangeCommandThrough(List<String> wrapper, String account, Path directory, String... work) {
         return FrenoProcess.start(
                 wrapper,
                 directory,
@@ -211,39 +210,6 @@ abstract class ChangeRunContract {
             job.terminate();
             assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
             assertThat(job.out()).doesNotContain("match", "could not cancel");
-        }
-        awaitSleepingStatement(false);
-    }
-
-    /** Regression: cron sent no mail about a job that could not change a row, night after night. */
-    @Test
-    void quietJobReportsThatItsTimeRanOutBeforeAnyChange(@TempDir Path directory) {
-        try (MovableJobClock clock = new MovableJobClock(directory);
-                FrenoProcess job = startChangeCommand(
-                        directory,
-                        "--quiet",
-                        MovableJobClock.RUN_TIME_FLAG,
-                        "--delete-from=orders",
-                        "--where",
-                        slowKeySearchCondition())) {
-            awaitSleepingStatement(true);
-            clock.expireRunTime();
-            assertThat(job.awaitExit()).as(job.logs()).isZero();
-            assertThat(job.out()).contains("Stopped", "0 rows deleted");
-        }
-        awaitSleepingStatement(false);
-    }
-
-    /** Regression: a dropped SSH session ended the job with status 129, and without a last line. */
-    @Test
-    void sighupStopsAJobLikeCtrlC(@TempDir Path directory) {
-        List<String> notIgnoringSighup = List.of("env", "--default-signal=HUP");
-        try (FrenoProcess job = startChangeCommandThrough(
-                notIgnoringSighup, "job", directory, "--delete-from", "orders", "--where", slowCondition())) {
-            awaitSleepingStatement(true);
-            job.sendSignal("HUP");
-            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
-            assertThat(job.out()).contains("Stopped", "0 rows deleted");
         }
         awaitSleepingStatement(false);
     }
@@ -552,26 +518,6 @@ abstract class ChangeRunContract {
             assertThat(job.out())
                     .containsPattern("has only touched rows with id (up|from 1) to " + lastDeleted + "\\.");
         }
-    }
-
-    /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */
-    @Test
-    void jobWithSeveralStatementsReportsARowCountForEachTable(@TempDir Path directory) {
-        String items = "DELETE FROM items WHERE order_id IN (SELECT id FROM orders WHERE total < 35 AND {chunk})";
-        String orders = "DELETE FROM orders WHERE total < 35 AND {chunk}";
-        try (FrenoProcess job = startChangeCommand(directory, "--dry-run", items, orders)) {
-            assertThat(job.awaitExit()).as(job.logs()).isZero();
-            assertThat(job.out()).contains("1 row would be deleted from items and 3 rows would be deleted from orders");
-        }
-        try (FrenoProcess job = startChangeCommand(directory, "--quiet", "--json", items, orders)) {
-            assertThat(job.awaitExit()).as(job.logs()).isZero();
-            assertThat(job.err()).isEmpty();
-            assertThat(job.out()).hasLineCount(1).startsWith("""
-                    {"Finished":true,"StoppedBy":null,"Error":null,"DryRun":false,"Tables":[\
-                    {"Table":"items","Action":"deleted","Rows":1,"RowsOfAllRuns":1},\
-                    {"Table":"orders","Action":"deleted","Rows":3,"RowsOfAllRuns":3}],"KeptRows":0,"RemainingRows":0,"Seconds":""");
-        }
-        assertThat(queryLong("select count(*) from orders")).isEqualTo(1);
     }
 
     /** Regression: the job exited with status 1 if it had changed more rows than its initial count had found. */

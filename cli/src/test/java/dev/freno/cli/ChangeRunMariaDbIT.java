@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Also has the tests of output that does not depend on the kind of database. */
+/** Also has the tests of output and signals, which do not depend on the kind of database. */
 @Tag("slow")
 class ChangeRunMariaDbIT extends JobsCommandContract {
     ChangeRunMariaDbIT() {
@@ -52,5 +52,58 @@ class ChangeRunMariaDbIT extends JobsCommandContract {
             assertThat(shell.awaitExit()).as(shell.logs()).isZero();
         }
         assertThat(queryLong("select count(*) from users")).isEqualTo(199);
+    }
+
+    /** Regression: cron sent no mail about a job that could not change a row, night after night. */
+    @Test
+    void quietJobReportsThatItsTimeRanOutBeforeAnyChange(@TempDir Path directory) {
+        try (MovableJobClock clock = new MovableJobClock(directory);
+                FrenoProcess job = startChangeCommand(
+                        directory,
+                        "--quiet",
+                        MovableJobClock.RUN_TIME_FLAG,
+                        "--delete-from=orders",
+                        "--where",
+                        slowKeySearchCondition())) {
+            awaitSleepingStatement(true);
+            clock.expireRunTime();
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("Stopped", "0 rows deleted");
+        }
+        awaitSleepingStatement(false);
+    }
+
+    /** Regression: a dropped SSH session ended the job with status 129, and without a last line. */
+    @Test
+    void sighupStopsAJobLikeCtrlC(@TempDir Path directory) {
+        List<String> notIgnoringSighup = List.of("env", "--default-signal=HUP");
+        try (FrenoProcess job = startChangeCommandThrough(
+                notIgnoringSighup, "job", directory, "--delete-from", "orders", "--where", slowCondition())) {
+            awaitSleepingStatement(true);
+            job.sendSignal("HUP");
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
+            assertThat(job.out()).contains("Stopped", "0 rows deleted");
+        }
+        awaitSleepingStatement(false);
+    }
+
+    /** Regression: only the first statement was counted, so freno printed "0 rows changed" after deleting orders. */
+    @Test
+    void jobWithSeveralStatementsReportsARowCountForEachTable(@TempDir Path directory) {
+        String items = "DELETE FROM items WHERE order_id IN (SELECT id FROM orders WHERE total < 35 AND {chunk})";
+        String orders = "DELETE FROM orders WHERE total < 35 AND {chunk}";
+        try (FrenoProcess job = startChangeCommand(directory, "--dry-run", items, orders)) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("1 row would be deleted from items and 3 rows would be deleted from orders");
+        }
+        try (FrenoProcess job = startChangeCommand(directory, "--quiet", "--json", items, orders)) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.err()).isEmpty();
+            assertThat(job.out()).hasLineCount(1).startsWith("""
+                    {"Finished":true,"StoppedBy":null,"Error":null,"DryRun":false,"Tables":[\
+                    {"Table":"items","Action":"deleted","Rows":1,"RowsOfAllRuns":1},\
+                    {"Table":"orders","Action":"deleted","Rows":3,"RowsOfAllRuns":3}],"KeptRows":0,"RemainingRows":0,"Seconds":""");
+        }
+        assertThat(queryLong("select count(*) from orders")).isEqualTo(1);
     }
 }

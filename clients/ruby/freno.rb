@@ -139,8 +139,8 @@ module Freno
     include Clock
 
     SECONDS_BETWEEN_ROWS = 0.005 # blocks that follow each other this closely are a loop over rows
-    # Once its turn cannot be reused, a block that has taken this long, with its wait, ends the turn even in a loop.
-    # That request costs such a block little, and its process may exit before a timer could end the turn.
+    # In a loop, the next request or a timer ends a turn. But the process may exit first. So if a block and its
+    # wait have taken this long, the client ends the turn at once, unless the turn can still be reused.
     SECONDS_OF_LONG_BLOCK = 0.2
 
     attr_reader :worker_id

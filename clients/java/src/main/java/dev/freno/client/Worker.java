@@ -19,8 +19,8 @@ final class Worker {
     private static final long BETWEEN_ROWS_NANOS = Duration.ofMillis(5).toNanos();
 
     /**
-     * Once its turn cannot be reused, a block that has taken this long, with its wait, ends the turn even in a loop.
-     * That request costs such a block little, and its process may exit before a timer could end the turn.
+     * In a loop, the next request or a timer ends a turn. But the process may exit first. So if a block and its
+     * wait have taken this long, the client ends the turn at once, unless the turn can still be reused.
      */
     private static final long LONG_BLOCK_NANOS = Duration.ofMillis(200).toNanos();
 

@@ -86,7 +86,8 @@ final class TurnTimeout {
     void recordStandstill(double seconds, double oldestRunTime, boolean isStrained, double now) {
         if (expectsSlowChunks(isStrained, now)) {
             if (!isLenient(now) && seconds > PATIENCE && oldestRunTime > seconds(isStrained, now)) {
-                // One further block shows whether blocks end. The threads of a pool return only after all had a turn.
+                // With blocks, one more turn shows whether chunks still finish. Without blocks, the workers may be
+                // idle threads of a pool, which ask again only after every thread has had a turn.
                 lenientUntil = now + (reportsEnds ? 0 : PATIENCE);
             }
             return;

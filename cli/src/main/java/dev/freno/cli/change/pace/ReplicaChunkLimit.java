@@ -152,7 +152,7 @@ public final class ReplicaChunkLimit {
             recentRows = 0;
             recentTime = 0;
         } else if (recentRows > chunkRows) {
-            // One chunk cannot tell network latency from the time to apply rows, so only several raise the limit.
+            // A single chunk's delay may be mostly network latency, so the limit rises only after several chunks.
             limit = Math.max(limit, recentRows * allowedTime / Math.max(RESOLUTION, recentTime));
         }
     }

@@ -5,10 +5,9 @@ import dev.freno.change.RowRateLimit;
 import dev.freno.change.run.StepResult;
 import dev.freno.cli.change.pace.ReplicaChunkLimit;
 import dev.freno.client.Answer;
-import dev.freno.client.Freno;
 import dev.freno.client.ThrottleListener;
 import java.time.Duration;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaChunkSizer implements ThrottleListener {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
-    /** A read check with this threshold, in seconds, only reads the lag. */
-    private static final double ANY_LAG = 86_400;
-
     /** Null if the chunks are not limited. */
-    private final @Nullable Supplier<Answer> readCheck;
+    private final @Nullable LagReader lagReader;
+
+    /** For how long the job has waited since the last recorded lag. */
+    private final AtomicLong waitedNanos = new AtomicLong();
 
     private final double threshold;
     private ReplicaChunkLimit limit;
@@ -38,17 +37,12 @@ final class ReplicaChunkSizer implements ThrottleListener {
      *     a rare heartbeat, which would look like a slow replica
      */
     ReplicaChunkSizer(@Nullable WatchedDatabase node, ChangeSettings.ThrottleOptions options) {
-        this.readCheck = node == null || !node.hasReplicas() ? null : createReadCheck(node, options.app());
+        this.lagReader = node == null || !node.hasReplicas() ? null : node.lagReader();
         this.threshold = options.maxLag().toNanos() / 1e9;
         this.limit = new ReplicaChunkLimit(threshold);
     }
 
-    private static Supplier<Answer> createReadCheck(WatchedDatabase node, String app) {
-        Freno client = node.throttleClient();
-        return () -> client.checkRead(app, node.storeName(), ANY_LAG);
-    }
-
-    synchronized void recordStep(ChangeJob current, StepResult step) {
+    void recordStep(ChangeJob current, StepResult step) {
         if (step instanceof StepResult.JobReady ready) {
             job = current;
             limit = new ReplicaChunkLimit(threshold);
@@ -64,43 +58,37 @@ final class ReplicaChunkSizer implements ThrottleListener {
 
     @Override
     public void waited(Duration time, Answer why) {
-        // Only a wait for a turn provides a usable lag. After any other wait, assume the worst allowed value.
-        recordLag(why.isTurn() ? why.value().orElse(threshold) : threshold, time);
+        waitedNanos.addAndGet(time.toNanos());
     }
 
     /** Waits while too many of the job's rows are queued on a replica. Any refusal is left to the wait for permission. */
     void awaitReplicas(RunContext run) throws InterruptedException {
-        for (Duration waited = Duration.ZERO; readCheck != null && needsLag(); waited = POLL_INTERVAL) {
-            Answer check = readCheck.get();
-            double lag = check.value().orElse(0);
-            if (!check.isWritable() || lag > threshold) {
-                return;
-            }
-            recordLag(lag, waited);
-            if (!isQueueFull()) {
+        while (lagReader != null && limit.needsLag()) {
+            LagReader.Reading reading = lagReader.read();
+            recordLag(reading);
+            Answer check = reading.check();
+            if (!check.isWritable() || check.value().orElse(0) > threshold || !limit.isQueueFull()) {
                 return;
             }
             run.throttler().endTurn();
             run.waits().sleep(POLL_INTERVAL);
             run.tracker().waited(POLL_INTERVAL, check);
+            waited(POLL_INTERVAL, check);
         }
     }
 
-    private synchronized boolean needsLag() {
-        return limit.needsLag();
+    private void recordLag(LagReader.Reading reading) {
+        if (reading.check().isWritable()) {
+            limit.recordLag(reading.maxLag(), waitedNanos.getAndSet(0) / 1e9, nowSeconds());
+        }
     }
 
-    private synchronized boolean isQueueFull() {
-        return limit.isQueueFull();
-    }
-
-    private synchronized void recordLag(double lag, Duration waited) {
-        limit.recordLag(lag, waited.toNanos() / 1e9, nowSeconds());
-    }
-
-    /** Call it after the wait for permission, which may have changed the limit. */
-    synchronized void limitNextChunk() {
-        if (job != null && readCheck != null) {
+    /** Call it after the wait for permission, during which the replicas may have applied chunks. */
+    void limitNextChunk() {
+        if (job != null && lagReader != null) {
+            if (waitedNanos.get() > 0) {
+                recordLag(lagReader.read());
+            }
             chunkRows = job.limitNextChunk((int) (limit.rows() * rowsPerChange));
         }
     }

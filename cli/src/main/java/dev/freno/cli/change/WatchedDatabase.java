@@ -291,11 +291,19 @@ final class WatchedDatabase implements AutoCloseable {
 
     /** Returns a freno client that sends its checks to the in-process node. */
     Freno throttleClient() {
-        return Freno.in(target -> node.inProcessCheckApi()
+        return Freno.in(this::answerCheck);
+    }
+
+    LagReader lagReader() {
+        return new LagReader(this::answerCheck, options.app(), storeName());
+    }
+
+    private CompletableFuture<CheckService.Reply> answerCheck(String target) {
+        return node.inProcessCheckApi()
                 .answerCheck(target)
                 .thenApply(answer -> isHeldForSwitchover()
                         ? HELD_FOR_SWITCHOVER
-                        : new CheckService.Reply(answer.status(), answer.body())));
+                        : new CheckService.Reply(answer.status(), answer.body()));
     }
 
     /** Returns whether the job's address has led to a replica since a switchover. */

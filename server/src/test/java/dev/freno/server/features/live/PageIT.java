@@ -525,6 +525,24 @@ class PageIT {
         }
     }
 
+    /** Regression: the primary's row always said "no value for 0 s", as if a failure had just begun. */
+    @Test
+    void primaryWithoutALagIsNotShownAsFailing() {
+        String store = clusterJson(
+                "main1",
+                "\"MetricQuery\": \"lag\", \"ThrottleThreshold\": 60",
+                lab.primary().address(),
+                lab.replica(0).address());
+        try (LocalNode node = LocalNode.prepareConfigWithKeys(lab, "", store).start()) {
+            open(node, "#/store/mysql/main1");
+            browser.awaitText("tr.out", "It is the primary");
+
+            String row = browser.evalJavaScript("document.querySelector('tr.out').textContent")
+                    .asString();
+            assertThat(row).contains("no value").doesNotContain("no value for");
+        }
+    }
+
     /** Regression: at 03:10, typing 01:00 opened the previous night. */
     @Test
     void typedTimeRangeResolvesToItsMostRecentOccurrence() {

@@ -163,7 +163,7 @@ export default function view(state, { name, query, go }) {
       row.className = sign
       say(row, cells([
         [icon(host.why === 'SKIPPED' ? 'hand' : sign), host.name],
-        host.value == null ? `no value for ${words.span(host.ageMillis ?? 0)}` : words.amount(host.value, host.unit),
+        host.value == null && sign === 'failing' ? `no value for ${words.span(host.ageMillis)}` : words.amount(host.value, host.unit),
         words.counts(store, host, state.skipped.find(skip => words.isHost(host.name, skip.host, store)), state.now),
         h('button.change', { 'data-host': host.name, 'aria-label': `${verb} ${host.name}` }, verb),
       ]))

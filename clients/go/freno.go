@@ -46,8 +46,8 @@ const (
 	timeBetweenTurnRequests = 50 * time.Millisecond
 	// Calls of Turn that follow each other this closely are a loop over rows.
 	timeBetweenRows = 5 * time.Millisecond
-	// In a loop, the next request or a timer ends a turn. But the process may exit first. So if a chunk and its
-	// wait have taken this long, the client ends the turn at once, unless the turn can still be reused.
+	// In a loop, the next request ends a turn, but the process may exit first. If one pass of the loop takes
+	// this long, an extra request costs little, so the client ends an expired turn at once.
 	timeOfLongChunk = 200 * time.Millisecond
 	// A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 	timeToRepeatRule   = 30 * time.Second

@@ -24,8 +24,8 @@ const MILLIS_PER_QUESTION = 3000;
 const MILLIS_TO_END_TURN = 500;
 const MILLIS_BETWEEN_TURN_REQUESTS = 50; // prevents a busy loop if a node answers NO_TURN without waiting
 const MILLIS_BETWEEN_ROWS = 5; // blocks that follow each other this closely are a loop over rows
-// In a loop, the next request or a timer ends a turn. But the process may exit first. So if a block and its
-// wait have taken this long, the client ends the turn at once, unless the turn can still be reused.
+// In a loop, the next request ends a turn, but the process may exit first. If one pass of the loop takes
+// this long, an extra request costs little, so the client ends an expired turn at once.
 const MILLIS_OF_LONG_BLOCK = 200;
 // A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 const MILLIS_TO_REPEAT_RULE = 30_000;

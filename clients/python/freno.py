@@ -44,8 +44,8 @@ _SECONDS_PER_QUESTION = 3
 _SECONDS_TO_END_TURN = 0.5
 _SECONDS_BETWEEN_TURN_REQUESTS = 0.05  # prevents a busy loop if a node answers NO_TURN without waiting
 _SECONDS_BETWEEN_ROWS = 0.005  # blocks that follow each other this closely are a loop over rows
-# In a loop, the next request or a timer ends a turn. But the process may exit first. So if a block and its
-# wait have taken this long, the client ends the turn at once, unless the turn can still be reused.
+# In a loop, the next request ends a turn, but the process may exit first. If one pass of the loop takes
+# this long, an extra request costs little, so the client ends an expired turn at once.
 _SECONDS_OF_LONG_BLOCK = 0.2
 # A throttle with a ratio refuses every few seconds. The same rule is reported again only if it holds for this long.
 _SECONDS_TO_REPEAT_RULE = 30

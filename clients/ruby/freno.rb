@@ -139,8 +139,8 @@ module Freno
     include Clock
 
     SECONDS_BETWEEN_ROWS = 0.005 # blocks that follow each other this closely are a loop over rows
-    # In a loop, the next request or a timer ends a turn. But the process may exit first. So if a block and its
-    # wait have taken this long, the client ends the turn at once, unless the turn can still be reused.
+    # In a loop, the next request ends a turn, but the process may exit first. If one pass of the loop takes
+    # this long, an extra request costs little, so the client ends an expired turn at once.
     SECONDS_OF_LONG_BLOCK = 0.2
 
     attr_reader :worker_id

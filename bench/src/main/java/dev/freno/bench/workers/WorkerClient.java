@@ -31,7 +31,7 @@ final class WorkerClient implements AutoCloseable {
     /** Blocks that follow each other this closely are a loop over rows, and keep their turn until the next request. */
     private static final double LOOP_GAP_SECONDS = 0.005;
 
-    /** As in the real clients, a used-up turn ends at once if its block and its wait have taken this long. */
+    /** If one pass of a loop takes this long, the worker ends an expired turn at once, as the real clients do. */
     private static final double LONG_BLOCK_SECONDS = 0.2;
 
     private final List<SimpleHttpClient> nodes = new ArrayList<>();

@@ -83,7 +83,7 @@ final class ReplicaChunkSizer implements ThrottleListener {
         }
     }
 
-    /** Call it after the wait for permission, during which the replicas may have applied chunks. */
+    /** Must run after the wait for permission, because the replicas may apply chunks during that wait. */
     void limitNextChunk() {
         if (job != null && lagReader != null) {
             if (waitedNanos.get() > 0) {

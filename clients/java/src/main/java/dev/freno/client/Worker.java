@@ -19,8 +19,8 @@ final class Worker {
     private static final long BETWEEN_ROWS_NANOS = Duration.ofMillis(5).toNanos();
 
     /**
-     * In a loop, the next request or a timer ends a turn. But the process may exit first. So if a block and its
-     * wait have taken this long, the client ends the turn at once, unless the turn can still be reused.
+     * In a loop, the next request ends a turn, but the process may exit first. If one pass of the loop takes
+     * this long, an extra request costs little, so the client ends an expired turn at once.
      */
     private static final long LONG_BLOCK_NANOS = Duration.ofMillis(200).toNanos();
 

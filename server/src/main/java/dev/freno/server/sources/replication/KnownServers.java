@@ -464,7 +464,9 @@ final class KnownServers {
         boolean mayFloat = prefersOtherAddresses
                 && seeds.contains(server.address())
                 && !server.address().host().equals("localhost");
-        return !leadsTo(server.address(), server) || (mayFloat && !seeds.contains(address));
+        // The seed may have answered just before the server died. A failover would then take its last address.
+        boolean mayHaveDied = seeds.contains(address) && poller.hasJustStoppedAnswering(server.address());
+        return (!leadsTo(server.address(), server) && !mayHaveDied) || (mayFloat && !seeds.contains(address));
     }
 
     private boolean leadsTo(InstanceKey address, KnownServer server) {

@@ -153,6 +153,12 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         return session == null ? null : session.failure;
     }
 
+    /** Returns whether an address gave a report at its previous poll, but none in this round. */
+    boolean hasJustStoppedAnswering(InstanceKey address) {
+        Session session = polledInRound.get(address);
+        return session != null && session.hadReport && session.report == null;
+    }
+
     /**
      * Returns since when an address that has answered before rejects freno's account, even if an older connection still
      * gives reports; otherwise null. A connection limit does not count, because busy servers reach theirs. Nor does
@@ -179,6 +185,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         private @Nullable PollFailure failure;
         private @Nullable PollFailure rejection;
         private boolean hasEverAnswered;
+        private boolean hadReport;
         private boolean isRenewalDue;
         private long attemptStartNanos;
         private long attemptEndNanos;
@@ -194,6 +201,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         }
 
         void poll() {
+            hadReport = report != null;
             attemptStartNanos = moments.now().nanos();
             boolean mayLogIn = nextLogin.isDue(attemptStartNanos) && abortedLogins.isLoginDue(attemptStartNanos);
             boolean needsNewLogin = isRenewalDue || (report != null && report.lacksPrivilege());

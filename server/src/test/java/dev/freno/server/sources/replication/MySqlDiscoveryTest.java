@@ -183,6 +183,28 @@ class MySqlDiscoveryTest {
         assertThat(findHosts()).containsExactlyInAnyOrder(primary.key(), replica.key());
     }
 
+    /** The primary died between two polls of one round. It moved to the floating address, and lost its own. */
+    @Test
+    void primaryThatDiesDuringARoundKeepsItsOwnAddress() {
+        spare.server = primary.server;
+        startDiscovery(spare);
+        primary.server = null;
+        var _ = discovery.fetchHosts(Duration.ofMinutes(1));
+        replica.server.channels = List.of();
+        spare.server = replica.server;
+        assertThat(findHosts()).containsExactlyInAnyOrder(primary.key(), replica.key());
+    }
+
+    @Test
+    void primaryIsProbedAtItsFloatingAddressWhileOnlyThatAnswers() {
+        spare.server = primary.server;
+        startDiscovery(spare);
+        primary.server = null;
+        assertThat(findHosts()).containsExactlyInAnyOrder(spare.key(), replica.key());
+        primary.server = spare.server;
+        assertThat(findHosts()).containsExactlyInAnyOrder(primary.key(), replica.key());
+    }
+
     @Test
     void probesReconnectWhenTheirAddressMovesToAnEqualServer() {
         startDiscovery(primary);

@@ -95,6 +95,7 @@ public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests
     private volatile long lastCheckNanos;
     private volatile RequestedThreshold lowest = new RequestedThreshold(Double.POSITIVE_INFINITY, 0, 0);
     private volatile long lastLoadRequestNanos = Long.MIN_VALUE;
+    private volatile long frequentUntilNanos = Long.MIN_VALUE;
     private volatile Runnable probeAllCallback = () -> {};
     private volatile WriteDemand writeDemand = WriteDemand.NONE;
 
@@ -371,7 +372,9 @@ public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests
 
     /** Makes probes more frequent at once, because jobs wait until a probe shows their writes as applied. */
     public void probeFrequently(long nowNanos) {
-        boolean wasFrequent = hasClientRequestedLoad(nowNanos);
+        // A request for the load does not end a pause between two probes, so only earlier writes count here.
+        boolean wasFrequent = nowNanos < frequentUntilNanos;
+        frequentUntilNanos = nowNanos + LOAD_REQUEST_RETENTION.toNanos();
         recordClientRequestForLoad(nowNanos);
         if (!wasFrequent) {
             probeAllCallback.run();

@@ -56,6 +56,17 @@ class OnDemandProbingTest {
         return now;
     }
 
+    /** After a GET check, the replica was not probed for half a second, so the job's first batch caused a refusal. */
+    @Test
+    void firstWritesOfAJobEndThePauseOfTheProbesAlsoAfterARequestForTheLoad() {
+        readings.recordClientRequestForLoad(START);
+        readings.probeFrequently(START + 1);
+        assertThat(alarms).hasValue(1);
+
+        readings.probeFrequently(START + SECOND);
+        assertThat(alarms).hasValue(1);
+    }
+
     @Test
     void storeStaysAwakeUntilAMinuteWithoutChecksHasPassed() {
         assertThat(readings.becomeDormantIfIdle(START)).isFalse();

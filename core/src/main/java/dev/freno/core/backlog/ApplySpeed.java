@@ -33,12 +33,17 @@ public final class ApplySpeed {
     private record Step(double bytes, double busyTime, double queueTime) {}
 
     public double bytesPerSecond(double now) {
-        return now < expiresAt ? bytesPerSecond : ASSUMED;
+        return isAssumed(now) ? ASSUMED : bytesPerSecond;
     }
 
     /** Returns whether the replica has just been behind. Otherwise, it may be much faster than the estimate. */
     boolean isKnown(double now) {
         return now - behindAt < MEMORY;
+    }
+
+    /** Returns whether no recent writes have shown anything about the speed. */
+    boolean isAssumed(double now) {
+        return now >= expiresAt;
     }
 
     /** Returns whether the replica is clearly faster than {@link #ASSUMED}. */
@@ -58,7 +63,7 @@ public final class ApplySpeed {
      */
     public void recordStep(
             double bytes, double busyTime, double queueTime, boolean isBehind, boolean reportsLate, double now) {
-        if (now >= expiresAt) {
+        if (isAssumed(now)) {
             steps.clear();
         }
         steps.addFirst(new Step(bytes, busyTime, queueTime));

@@ -70,10 +70,11 @@ public final class BacklogEstimator {
 
     /** Records a probe of the replica, which has applied everything that was written until {@code appliedUntil}. */
     public void recordProgress(double appliedUntil, double now) {
-        if (appliedUntil - position.appliedUntil > MIN_STEP) {
+        double advance = appliedUntil - position.appliedUntil;
+        if (advance > MIN_STEP) {
             position = new Position(appliedUntil, now);
             if (!unapplied.isEmpty() && unapplied.element().countedAt <= appliedUntil) {
-                releaseWrites(appliedUntil, now);
+                releaseWrites(appliedUntil, advance, now);
             }
         }
         isOverdue = !unapplied.isEmpty() && now > nextStepDueAt();
@@ -84,10 +85,12 @@ public final class BacklogEstimator {
     /** Bytes are not cost: a small statement can keep the replica busy for long. So jobs also wait for a late step. */
     private double nextStepDueAt() {
         double oldestAt = unapplied.element().countedAt;
-        double bytesOfStep = unapplied.stream()
+        DoubleSummaryStatistics writesOfStep = unapplied.stream()
                 .takeWhile(write -> write.countedAt <= oldestAt + usualStep.seconds() + noise / 2)
                 .mapToDouble(Write::bytes)
-                .sum();
+                .summaryStatistics();
+        // At a speed that is only assumed, more workers must not earn more time.
+        double bytesOfStep = speed.isAssumed(oldestAt) ? writesOfStep.getMax() : writesOfStep.getSum();
         double beganAt = Math.max(progressAt, oldestAt + usualDelay.seconds());
         return beganAt + longestStep() + bytesOfStep / speed.bytesPerSecond(oldestAt) + noise;
     }
@@ -96,7 +99,8 @@ public final class BacklogEstimator {
         return 1.5 * usualStep.seconds();
     }
 
-    private void releaseWrites(double appliedUntil, double now) {
+    /** @param advance the seconds of the primary's time that this step of the position covers */
+    private void releaseWrites(double appliedUntil, double advance, double now) {
         double oldestAt = unapplied.element().countedAt;
         double newestAt = oldestAt;
         double bytes = 0;
@@ -120,8 +124,11 @@ public final class BacklogEstimator {
         double drainTime = usualDelay.record(now - newestAt, threshold, now);
         double queuedFor = now - newestAt - usualDelay.seconds();
 
+        // After a stall, the position leaps, but that of a slow replica creeps. That suffices to disprove an assumed
+        // speed. Scene: singleRowsOfManyWorkersAreHeldEarly.
+        boolean isCreeping = speed.isAssumed(now) && queuedFor > Math.max(UsualDelay.RESOLUTION, 2 * advance);
         // A write can also wait for the next step of a position that advances rarely, such as a heartbeat.
-        boolean wasBehind = queuedFor > Math.max(noise, longestStep());
+        boolean wasBehind = isCreeping || queuedFor > Math.max(noise, longestStep());
         boolean isDistant = usualDelay.seconds() > 2 * UsualDelay.RESOLUTION;
         speed.recordStep(bytes, busyTime, now - oldestAt - usualDelay.seconds(), wasBehind, isDistant, now);
 

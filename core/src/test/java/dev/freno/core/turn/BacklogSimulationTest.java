@@ -215,6 +215,16 @@ class BacklogSimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0, 0.02, 1.3", "0, 0.012, 2.3", "10, 0.012, 1.5", "10, 0.006, 3"})
+    void singleRowsOfManyWorkersAreHeldEarly(double start, double chunk, double lag) {
+        assertLagAndSpeed(lag, 0.8, store -> {
+            addJob(store, Gate.NONE, 1, 0.025, (_, _) -> 600).start = -5;
+            addJob(store, Gate.GEM, 16, chunk, (_, _) -> 600).start = start;
+            store.bytesPerSecond = _ -> 1.5e5;
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"GHOST, 1, 1e6", "GEM, 16, 25e4"})
     void plainChecksKeepTheLagOfAFastReplicaLow(Gate gate, int workers, double bytes) {
         SceneRuns.assertLagAndSpeed(1.7, 0.8, store -> {

@@ -46,11 +46,6 @@ public final class ApplySpeed {
         return now >= expiresAt;
     }
 
-    /** Returns whether the replica is clearly faster than {@link #ASSUMED}. */
-    boolean isFast(double now) {
-        return bytesPerSecond(now) > MAX_SCATTER * ASSUMED;
-    }
-
     /**
      * Records that the replica has applied further bytes.
      *

@@ -168,41 +168,44 @@ public final class BacklogEstimator {
 
     /**
      * Returns whether the replica's next position may show that a full backlog was a false alarm. That is so if its speed
-     * is only assumed, or if a fast replica has only just stalled, which also lowers its measured speed.
-     * Scene: {@code shortStallsOfTheReplicaHardlyCauseRefusals}.
+     * is not known, or if the lag is so low that a short stall may be the cause, which also lowers the measured speed.
+     *
+     * <p>Jobs must have stopped writing, too. A job that rests after a refusal is better served by a late answer, but
+     * gh-ost keeps writing while its check is unanswered. Scenes: {@code shortStallsOfTheReplicaHardlyCauseRefusals} and
+     * {@code shortStallsHardlyRefuseALightJob}.
      */
     private boolean isGuess(boolean mustWait, double limit, double now) {
-        boolean isAssumed = !mustWait && !speed.isKnown(now);
-        // A stall during one tiny write gives a speed at which the next batch would take minutes.
-        boolean mayBeFast = speed.isFast(now) || queueEmptyAt - now > 2 * threshold;
-        boolean hasJustStalled = mayBeFast && now - position.appliedUntil < Math.min(limit, 5 * UsualDelay.RESOLUTION);
-        return (isAssumed && haveLargeWritesStopped(limit, now)) || (hasJustStalled && isQuietSinceHold(now));
+        double resolution = UsualDelay.RESOLUTION;
+        boolean mayBeFaster = !mustWait && !speed.isKnown(now);
+        if (mayBeFaster && workAfter(findWhenFilled(limit, now) + resolution / 2, now) < resolution) {
+            return true;
+        }
+        boolean mayHaveStalled = now - position.appliedUntil < Math.min(limit, 5 * resolution);
+        double negligibleWork = Math.max(resolution / 2, (queueEmptyAt - now) / 10);
+        return mayHaveStalled && workAfter(heldSince + resolution / 5, now) < negligibleWork;
     }
 
-    /** gh-ost keeps writing while its check is unanswered, and so must be refused at once. */
-    private boolean isQuietSinceHold(double now) {
-        double bytes = unapplied.stream()
-                .filter(write -> write.countedAt > heldSince + UsualDelay.RESOLUTION / 2)
-                .mapToDouble(Write::bytes)
-                .sum();
-        return bytes / speed.bytesPerSecond(now) < Math.max(UsualDelay.RESOLUTION / 2, (queueEmptyAt - now) / 100);
+    /** Returns when the write was counted with which the unapplied writes reached the limit. */
+    private double findWhenFilled(double limit, double now) {
+        double work = 0;
+        for (Write write : unapplied) {
+            work += write.bytes / speed.bytesPerSecond(now);
+            if (work >= limit) {
+                return write.countedAt;
+            }
+        }
+        return now;
     }
 
     /**
-     * Returns whether jobs have stopped writing since the queue reached its limit. A job that rests after a refusal is
-     * better served by a late answer, but gh-ost keeps writing while its check is unanswered. One later write is
-     * tolerated, because a job's next check can arrive before its batch has been counted.
+     * Returns the replica's time for the writes that were counted after an instant. The largest write is left out,
+     * because a batch that was allowed before can be committed or counted late.
      */
-    private boolean haveLargeWritesStopped(double limit, double now) {
-        double filledAt = now;
-        double work = 0;
-        DoubleSummaryStatistics laterWork = new DoubleSummaryStatistics();
-        for (Write write : unapplied) {
-            double seconds = write.bytes / speed.bytesPerSecond(now);
-            filledAt = work < limit ? write.countedAt : filledAt;
-            work += seconds;
-            laterWork.accept(write.countedAt > filledAt + UsualDelay.RESOLUTION / 2 ? seconds : 0);
-        }
-        return laterWork.getSum() - laterWork.getMax() < UsualDelay.RESOLUTION;
+    private double workAfter(double instant, double now) {
+        DoubleSummaryStatistics bytes = unapplied.stream()
+                .filter(write -> write.countedAt > instant)
+                .mapToDouble(Write::bytes)
+                .summaryStatistics();
+        return (bytes.getSum() - Math.max(0, bytes.getMax())) / speed.bytesPerSecond(now);
     }
 }

@@ -125,7 +125,18 @@ class BacklogEstimatorTest {
     }
 
     @Test
-    void backlogOfAReplicaThatHasJustBeenBehindIsNoGuess() {
+    void batchThatCommitsLateDuringAStallDoesNotEndTheGuess() {
+        // The batch was taken for a writer that ignores the delay, so the job's next check was refused at once.
+        write(1, 20e6, 1);
+        write(0.35, 1e3, Double.POSITIVE_INFINITY);
+        now += 0.06;
+
+        assertThat(afterBurst(1.8e6).isGuess()).isTrue();
+        assertThat(afterBurst(1.8e6).isGuess()).as("a further batch").isFalse();
+    }
+
+    @Test
+    void backlogOfAReplicaThatLagsAtAKnownSpeedIsNoGuess() {
         write(1, 4e6, 2);
         estimator.recordProgress(now, now + 1);
         now += 1.1;

@@ -79,6 +79,18 @@ class HealthyStoreSimulationTest {
                 .assertAtMost("refusals", run -> run.refusals, 1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.15, 2e3", "0.3, 2e3", "0.3, 2e4"})
+    void shortStallsHardlyRefuseALightJob(double stall, double bytes) {
+        SceneRuns.of(store -> {
+                    addJob(store, Gate.GEM, 1, 0.02, bytes);
+                    store.chunkJitter = 0.1;
+                    store.isPrimaryQuiet = false;
+                    store.bytesPerSecond = time -> time % 5 > 4.981 ? bytes / stall : bytes / 0.005;
+                })
+                .assertAtMost("refusals", run -> run.refusals, 1);
+    }
+
     @Test
     void batchesAreNotRefusedBesideADistantReplica() {
         // The replica's speed was forgotten in each pause, so each batch began with refusals.

@@ -464,7 +464,8 @@ final class KnownServers {
         boolean mayFloat = prefersOtherAddresses
                 && seeds.contains(server.address())
                 && !server.address().host().equals("localhost");
-        // The seed may have answered just before the server died. A failover would then take its last address.
+        // Keep the server's own address for one more round. The seed may have answered just before the server died,
+        // and leads to another server after a failover.
         boolean mayHaveDied = seeds.contains(address) && poller.hasJustStoppedAnswering(server.address());
         return (!leadsTo(server.address(), server) && !mayHaveDied) || (mayFloat && !seeds.contains(address));
     }

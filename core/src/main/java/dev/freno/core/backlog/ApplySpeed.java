@@ -41,7 +41,7 @@ public final class ApplySpeed {
         return now - behindAt < MEMORY;
     }
 
-    /** Returns whether no recent writes have shown anything about the speed. */
+    /** Returns whether no recent writes have shown even a lower bound of the speed. */
     boolean isAssumed(double now) {
         return now >= expiresAt;
     }

@@ -33,7 +33,7 @@ public final class BacklogEstimator {
     private final UsualDelay usualStep = new UsualDelay();
 
     private final ApplySpeed speed = new ApplySpeed();
-    private UsualDelay usualDelay = new UsualDelay();
+    private final UsualDelay usualDelay = new UsualDelay();
     private double queueEmptyAt = Double.NEGATIVE_INFINITY;
     private double progressAt = Double.NEGATIVE_INFINITY;
     /** The replica's latest position. It also advances through writes from before the first count. */
@@ -43,6 +43,8 @@ public final class BacklogEstimator {
     private boolean isOverdue;
     /** Since when the backlog has held jobs although the lag was below the threshold. */
     private double heldSince = Double.POSITIVE_INFINITY;
+    /** When the backlog was last full by more than a guess. */
+    private double provenFullAt = Double.NEGATIVE_INFINITY;
 
     private record Position(double appliedUntil, double reachedAt) {}
 
@@ -78,7 +80,9 @@ public final class BacklogEstimator {
             }
         }
         isOverdue = !unapplied.isEmpty() && now > nextStepDueAt();
-        boolean isHeld = estimate(now).isFull() && now - appliedUntil < threshold;
+        Backlog backlog = estimate(now);
+        provenFullAt = backlog.isFull() && !backlog.isGuess() ? now : provenFullAt;
+        boolean isHeld = backlog.isFull() && now - appliedUntil < threshold;
         heldSince = isHeld ? Math.min(heldSince, now) : Double.POSITIVE_INFINITY;
     }
 
@@ -89,7 +93,7 @@ public final class BacklogEstimator {
                 .takeWhile(write -> write.countedAt <= oldestAt + usualStep.seconds() + noise / 2)
                 .mapToDouble(Write::bytes)
                 .summaryStatistics();
-        // At a speed that is only assumed, more workers must not earn more time.
+        // At an assumed speed, only the largest count extends the time, or a flood of small writes would excuse itself.
         double bytesOfStep = speed.isAssumed(oldestAt) ? writesOfStep.getMax() : writesOfStep.getSum();
         double beganAt = Math.max(progressAt, oldestAt + usualDelay.seconds());
         return beganAt + longestStep() + bytesOfStep / speed.bytesPerSecond(oldestAt) + noise;
@@ -118,14 +122,14 @@ public final class BacklogEstimator {
         if (newestAt - heldSince > threshold) {
             // Jobs had been held for a whole threshold before this write, so its delay is no queue of theirs. Without
             // this rule, a job has a third of its speed for eight thresholds after a replica has become distant.
-            usualDelay = new UsualDelay();
+            usualDelay.forgetDelays();
             heldSince = now;
         }
         double drainTime = usualDelay.record(now - newestAt, threshold, now);
         double queuedFor = now - newestAt - usualDelay.seconds();
 
-        // After a stall, the position leaps, but that of a slow replica creeps. That suffices to disprove an assumed
-        // speed. Scene: singleRowsOfManyWorkersAreHeldEarly.
+        // After a stall, the position leaps to the present. A step that covers less than half of its wait shows a slow
+        // replica instead, and disproves an assumed speed. Scene: singleRowsOfManyWorkersAreHeldEarly.
         boolean isCreeping = speed.isAssumed(now) && queuedFor > Math.max(UsualDelay.RESOLUTION, 2 * advance);
         // A write can also wait for the next step of a position that advances rarely, such as a heartbeat.
         boolean wasBehind = isCreeping || queuedFor > Math.max(noise, longestStep());
@@ -170,19 +174,24 @@ public final class BacklogEstimator {
      * Returns whether the replica's next position may show that a full backlog was a false alarm. That is so if its speed
      * is not known, or if the lag is so low that a short stall may be the cause, which also lowers the measured speed.
      *
-     * <p>Jobs must have stopped writing, too. A job that rests after a refusal is better served by a late answer, but
-     * gh-ost keeps writing while its check is unanswered. Scenes: {@code shortStallsOfTheReplicaHardlyCauseRefusals} and
-     * {@code shortStallsHardlyRefuseALightJob}.
+     * <p>A job that rests after a refusal is better served by a late answer, but gh-ost keeps writing while its check is
+     * unanswered. So further writes end a guess, and a backlog that fills again within seconds is none. Scenes:
+     * {@code shortStallsHardlyRefuseALightJob} and {@code ghostWithRareChunksIsRefusedWithoutDelay}.
      */
     private boolean isGuess(boolean mustWait, double limit, double now) {
+        if (now - provenFullAt < 3 && !speed.isAssumed(now)) {
+            return false;
+        }
         double resolution = UsualDelay.RESOLUTION;
         boolean mayBeFaster = !mustWait && !speed.isKnown(now);
         if (mayBeFaster && workAfter(findWhenFilled(limit, now) + resolution / 2, now) < resolution) {
             return true;
         }
         boolean mayHaveStalled = now - position.appliedUntil < Math.min(limit, 5 * resolution);
-        double negligibleWork = Math.max(resolution / 2, (queueEmptyAt - now) / 10);
-        return mayHaveStalled && workAfter(heldSince + resolution / 5, now) < negligibleWork;
+        // Running chunks still commit after the hold has begun, and the application never stops.
+        double runningChunksEndAt = heldSince + resolution / 5;
+        double workOfApplication = Math.max(resolution / 2, (queueEmptyAt - now) / 10);
+        return mayHaveStalled && workAfter(runningChunksEndAt, now) < workOfApplication;
     }
 
     /** Returns when the write was counted with which the unapplied writes reached the limit. */
@@ -198,7 +207,7 @@ public final class BacklogEstimator {
     }
 
     /**
-     * Returns the replica's time for the writes that were counted after an instant. The largest write is left out,
+     * Returns the replica's time for the writes that were counted after an instant. The largest count is left out,
      * because a batch that was allowed before can be committed or counted late.
      */
     private double workAfter(double instant, double now) {

@@ -27,6 +27,11 @@ public final class UsualDelay {
         return Double.isFinite(lowest) ? Math.min(lowest, lowestBefore) : 0;
     }
 
+    void forgetDelays() {
+        lowest = Double.POSITIVE_INFINITY;
+        lowestBefore = Double.POSITIVE_INFINITY;
+    }
+
     /**
      * Records a delay. If no delay in the first half of a period was as low as before, returns for how long busy jobs
      * should pause, so that their next write meets no backlog; otherwise 0. Without such a drain, the jobs' own backlog

@@ -225,6 +225,18 @@ class BacklogSimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0.17, 1e6, 2e6, 1.5", "0.12, 1e6, 3e6, 1.35", "0.1, 3e3, 1e4, 1.35"})
+    void ghostWithRareChunksIsRefusedWithoutDelay(double chunk, double bytes, double speed, double lag) {
+        // Between two chunks, gh-ost seemed to have stopped, and wrote on while its check waited.
+        assertLagAndSpeed(lag, 0.95, store -> {
+            addJob(store, Gate.GHOST, 1, chunk, (_, _) -> bytes);
+            store.bytesPerSecond = _ -> speed;
+            store.chunkJitter = 0.1;
+            store.measureLagFrom = 5;
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"GHOST, 1, 1e6", "GEM, 16, 25e4"})
     void plainChecksKeepTheLagOfAFastReplicaLow(Gate gate, int workers, double bytes) {
         SceneRuns.assertLagAndSpeed(1.7, 0.8, store -> {

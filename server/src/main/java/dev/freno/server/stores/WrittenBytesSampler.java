@@ -71,10 +71,8 @@ final class WrittenBytesSampler {
         if (!hasDemand(nowNanos)) {
             previous = OptionalLong.empty();
         }
-        if (isWriteCertain || !hasDemand(nowNanos)) {
-            writtenNanos = nowNanos;
-        }
         if (isWriteCertain || nowNanos - askedNanos > BURST_NANOS) {
+            writtenNanos = nowNanos;
             expectBurst(nowNanos);
         }
         askedNanos = nowNanos;

@@ -373,6 +373,21 @@ class BacklogMonitorTest {
         assertThat(check()).isEqualTo(CheckReason.THRESHOLD_AHEAD);
     }
 
+    /** For ten seconds after a job, the next job's writes were counted only after a probe of the primary's position. */
+    @ParameterizedTest
+    @CsvSource({"3", "12"})
+    void firstCheckOfAJobStartsTheCountsOnAnIdlePrimary(int secondsSinceLastJob) {
+        setup.threshold = 1;
+        start();
+        isPolling = false;
+        advanceSeconds(secondsSinceLastJob);
+
+        assertThat(check()).isEqualTo(CheckReason.OK);
+
+        assertThat(byteCountsInOneSecond()).isBetween(5L, 20L);
+        assertThat(byteCountsInOneSecond()).isZero();
+    }
+
     @Test
     void firstBurstAfterAReconnectIsCounted() {
         start();

@@ -30,7 +30,15 @@ final class BinlogReader implements AutoCloseable {
 
     /** @param account the replicas have the account {@code copier} */
     BinlogReader(DatabaseServer source, int serverId, int port, String uuid, String account) throws SQLException {
-        connection = source.connect(new DatabaseAccount(account, ReplicaSet.PASSWORD), "&allowPublicKeyRetrieval=true");
+        connection = register(source, serverId, port, uuid, account);
+        startReading(serverId);
+    }
+
+    /** Returns a session that the source lists as a replica, but that does not read the binary log yet. */
+    static Connection register(DatabaseServer source, int serverId, int port, String uuid, String account)
+            throws SQLException {
+        Connection connection =
+                source.connect(new DatabaseAccount(account, ReplicaSet.PASSWORD), "&allowPublicKeyRetrieval=true");
         try (Statement statement = connection.createStatement()) {
             statement.execute("set @master_binlog_checksum = @@global.binlog_checksum, @mariadb_slave_capability = 4,"
                     + " @master_heartbeat_period = 100000000");
@@ -57,6 +65,11 @@ final class BinlogReader implements AutoCloseable {
                     }
                 },
                 true);
+        return connection;
+    }
+
+    private void startReading(int serverId) throws SQLException {
+        var client = connection.unwrap(org.mariadb.jdbc.Connection.class).getClient();
         client.execute(
                 new ClientMessage() {
                     @Override

@@ -48,6 +48,20 @@ class DiscoveryMySqlIT extends DiscoveryScenarios {
         }
     }
 
+    /** Regression: no session had the replica's account yet, so its row was taken for that of a program. */
+    @Test
+    void unreachableReplicaThatWasListedBeforeItReadTheBinaryLogIsRemembered() throws SQLException {
+        int port = FreePorts.allocate();
+        try (SeededNode node = startNode()) {
+            node.awaitAllowed();
+            try (var _ =
+                    BinlogReader.register(first, 76, port, UUID.randomUUID().toString(), "copier")) {
+                node.awaitRefusal("server_id 76");
+            }
+            node.expectRefusalWithoutAny200("server_id 76", "has disconnected");
+        }
+    }
+
     /** gh-ost reads a replica's binary log, and may register with a UUID. It held jobs after it had left. */
     @Test
     void programThatHasReadAReplicasBinaryLogIsNotRemembered() throws SQLException {

@@ -72,7 +72,8 @@ record MySqlReplicaFinder(
                     round.servers().forgotten().remove(address);
                     round.servers().put(KnownServer.neverReached(address, true));
                 });
-        new UnreachedReplicaTracker(round, poller, source, report).record(findUnexplainedRows(), arePrograms);
+        new UnreachedReplicaTracker(round, poller, source, report)
+                .record(findUnexplainedRows(), arePrograms, haveAllUnknownRowsOtherAccounts());
     }
 
     private List<ListedReplica> wantedRows() {
@@ -102,21 +103,33 @@ record MySqlReplicaFinder(
 
     /**
      * Returns whether the known replicas explain all sessions that use their accounts, so that any other row is a program.
-     * The replicas of all sources count, because the server that a program reads often has no replica of its own. Returns
-     * false while the accounts of the replicas or of the sessions are unknown.
+     * Returns false while the accounts of the replicas or of the sessions are unknown.
      */
     private boolean areUnknownRowsPrograms() {
-        Set<String> accounts = round.servers().addresses().stream()
-                .flatMap(address -> Stream.ofNullable(poller.reportOf(address)))
-                .flatMap(replica -> replica.readableChannels().stream())
-                .map(Channel::user)
-                .collect(Collectors.toSet());
+        Set<String> accounts = findAccountsOfReplicas();
         return !accounts.isEmpty()
                 && !report.dumpAccounts().isEmpty()
                 && report.dumpAccounts().stream().filter(accounts::contains).count()
                         <= report.listedReplicas().stream()
                                 .filter(this::isKnown)
                                 .count();
+    }
+
+    private boolean haveAllUnknownRowsOtherAccounts() {
+        Set<String> accounts = findAccountsOfReplicas();
+        return report.dumpAccounts().stream()
+                        .filter(account -> !accounts.contains(account))
+                        .count()
+                >= report.listedReplicas().stream().filter(row -> !isKnown(row)).count();
+    }
+
+    /** The replicas of all sources count, because the server that a program reads often has no replica of its own. */
+    private Set<String> findAccountsOfReplicas() {
+        return round.servers().addresses().stream()
+                .flatMap(address -> Stream.ofNullable(poller.reportOf(address)))
+                .flatMap(replica -> replica.readableChannels().stream())
+                .map(Channel::user)
+                .collect(Collectors.toSet());
     }
 
     private boolean staysUnreachable(ListedReplica row, InstanceKey address) {

@@ -29,8 +29,10 @@ record UnreachedReplicaTracker(
      *
      * @param unexplained the listed rows that belong to no known server, and that no operator has left out
      * @param arePrograms whether the accounts of the sessions show that these rows are no replicas
+     * @param haveSessions whether there is a program's session for each of these rows. A replica is listed a moment before
+     *     its session shows its account, so a row without a session may still be a replica
      */
-    void record(List<ListedReplica> unexplained, boolean arePrograms) {
+    void record(List<ListedReplica> unexplained, boolean arePrograms, boolean haveSessions) {
         KnownServer server = round.servers().at(source);
         if (server == null) {
             return;
@@ -53,7 +55,9 @@ record UnreachedReplicaTracker(
             if (report.areAllReadersPrograms()) {
                 rows.removeIf(row -> row.matches(listed));
                 rows.add(Row.ofProgram(listed));
-            } else if (!arePrograms && rows.size() < MAX_ROWS && rows.stream().noneMatch(row -> row.matches(listed))) {
+            } else if (!(arePrograms && haveSessions)
+                    && rows.size() < MAX_ROWS
+                    && rows.stream().noneMatch(row -> row.matches(listed))) {
                 // A MySQL replica always registers with its server_uuid, so a row without one may still be a program.
                 long confirmAtMillis = listed.uuid().isEmpty() ? round.now().epochMillis() + MAX_VISIT.toMillis() : 0;
                 rows.add(new Row(listed.serverId(), listed.uuid(), confirmAtMillis));

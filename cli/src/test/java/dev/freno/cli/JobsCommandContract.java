@@ -44,11 +44,11 @@ abstract class JobsCommandContract extends ChangeRunContract {
     }
 
     final String awaitListing(String text) {
-        Eventually.eventually(
+        return Eventually.eventually(
                 "freno jobs lists " + text,
                 NodeFixture.SOON,
-                () -> runJobsCommand("job", 0).contains(text));
-        return runJobsCommand("job", 0);
+                () -> runJobsCommand("job", 0),
+                listing -> listing.contains(text));
     }
 
     @Test

@@ -28,6 +28,9 @@ final class JobStopper {
     /** A job continues after the end of some sessions, such as the one that counts its rows. */
     private static final int MAX_TERMINATIONS = 5;
 
+    /** Without {@code performance_schema}, a search misses a job whose process pauses for half a second. */
+    private static final int MAX_SEARCHES = 3;
+
     private static final String NEEDED_RIGHTS =
             "Use the job's own account, or one with SELECT, INSERT and UPDATE on freno_jobs if the job reports there.";
 
@@ -74,6 +77,9 @@ final class JobStopper {
             return outcome + "\n" + refusal;
         }
         List<JobSession> sessions = findSessions();
+        for (int searches = 1; searches < MAX_SEARCHES && sessions.isEmpty() && tablesOfJob.isEmpty(); searches++) {
+            sessions = findSessions();
+        }
         if (sessions.isEmpty() && tablesOfJob.isEmpty()) {
             throw new IOException("this account sees no job " + id + " in this database. '" + FrenoCommand.programName()
                     + " jobs' lists the jobs" + (tables.isEmpty() ? ". " + NEEDED_RIGHTS : ""));
@@ -81,7 +87,10 @@ final class JobStopper {
         if (sessions.isEmpty()) {
             return "The job " + id + " is not running.\n" + refusal;
         }
-        if (!tablesOfJob.isEmpty() && awaitEndOfSessions()) {
+        if (!tablesOfJob.isEmpty()) {
+            sessions = awaitEndOfSessions();
+        }
+        if (sessions.isEmpty()) {
             return "The job " + id + " has stopped.\n" + refusal;
         }
         if (sessions.stream().noneMatch(JobSession::isOwnedByJob)) {
@@ -96,7 +105,7 @@ final class JobStopper {
             return "The job " + id + " does not report that it is running.\n" + refusal + "\nSession " + number + spared
                     + ".";
         }
-        terminateOwnSessions();
+        terminateOwnSessions(sessions);
         return "The sessions of the job " + id + " were ended, and the job has stopped.\n"
                 + (tablesOfJob.isEmpty()
                         ? "This account sees no row of the job in freno_jobs, so nothing keeps it from being started again."
@@ -142,19 +151,22 @@ final class JobStopper {
         throw new IOException("the job " + id + " has not stopped yet. The request to stop stays in force");
     }
 
-    /** A run that is still being planned has not written its status yet, but reads the request within a few seconds. */
-    private boolean awaitEndOfSessions() throws SQLException, InterruptedException {
+    /**
+     * Returns the sessions that remain after a few seconds. A run that is still being planned has not written its status
+     * yet, but reads the request within that time.
+     */
+    private List<JobSession> awaitEndOfSessions() throws SQLException, InterruptedException {
         long giveUpNanos = System.nanoTime() + STARTING_TIME.toNanos();
-        for (; System.nanoTime() - giveUpNanos < 0; Thread.sleep(POLL)) {
-            if (findSessions().isEmpty()) {
-                return true;
-            }
+        List<JobSession> sessions = findSessions();
+        while (!sessions.isEmpty() && System.nanoTime() - giveUpNanos < 0) {
+            Thread.sleep(POLL);
+            sessions = findSessions();
         }
-        return false;
+        return sessions;
     }
 
-    private void terminateOwnSessions() throws SQLException, IOException, InterruptedException {
-        List<JobSession> sessions = findOwnSessions();
+    private void terminateOwnSessions(List<JobSession> found) throws SQLException, IOException, InterruptedException {
+        List<JobSession> sessions = selectOwnSessions(found);
         for (int round = 0; !sessions.isEmpty(); round++) {
             if (round == MAX_TERMINATIONS) {
                 throw new IOException("the job " + id + " connects again after its sessions are ended. Stop its"
@@ -174,7 +186,7 @@ final class JobStopper {
                 }
             }
             Thread.sleep(EXIT_TIME);
-            sessions = findOwnSessions();
+            sessions = selectOwnSessions(findSessions());
         }
     }
 
@@ -198,8 +210,8 @@ final class JobStopper {
                 : "Nothing keeps the job " + id + " from starting.";
     }
 
-    private List<JobSession> findOwnSessions() throws SQLException, InterruptedException {
-        return findSessions().stream().filter(JobSession::isOwnedByJob).toList();
+    private static List<JobSession> selectOwnSessions(List<JobSession> sessions) {
+        return sessions.stream().filter(JobSession::isOwnedByJob).toList();
     }
 
     private List<JobSession> findSessions() throws SQLException, InterruptedException {

@@ -130,11 +130,17 @@ public final class CheckCounters {
          */
         private final AtomicReference<@Nullable CheckVerdict> latestVerdict = new AtomicReference<>();
 
+        /** Written only when the reason changes, so that concurrent checks do not contend for the field. */
+        private volatile CheckReason latestReason = CheckReason.OK;
+
         /** Counts one answered check. A refused read check begins no wait, because its client can use the primary. */
         public void addCheck(CheckRequest request, CheckVerdict verdict) {
             CheckVerdict latest = latestVerdict.get();
             if (!request.isRead() && (latest == null || latest.reason() != verdict.reason())) {
                 latestVerdict.setRelease(verdict);
+            }
+            if (latestReason != verdict.reason()) {
+                latestReason = verdict.reason();
             }
             if (verdict.reason() == CheckReason.NO_SUCH_STORE && verdict.isAllowed()) {
                 allowedUnknownStore.increment();
@@ -295,6 +301,7 @@ public final class CheckCounters {
     /**
      * Creates a reader that, at each call, reports the checks counted since its previous call or its creation. Readers
      * add no cost to counting, and a call takes at most a millisecond. Each reader is confined to one thread.
+     * For each app and store, the reason of the latest check comes last, and shows whether the app still waits.
      */
     public Consumer<CheckCountCallback> newCountDeltaReader() {
         Map<CountsByReason, long[]> read = new HashMap<>();
@@ -303,7 +310,9 @@ public final class CheckCounters {
             read.keySet().retainAll(Set.copyOf(present.values()));
             present.forEach((pair, tally) -> {
                 long[] before = read.computeIfAbsent(tally, added -> new long[REASONS.length]);
-                for (int i = 0; i < REASONS.length; i++) {
+                int latest = Arrays.binarySearch(REASONS, tally.latestReason);
+                for (int offset = 1; offset <= REASONS.length; offset++) {
+                    int i = (latest + offset) % REASONS.length;
                     long now = tally.countWithAllowedUnknownStoresAsOk(REASONS[i]);
                     if (now > before[i]) {
                         consumer.acceptCheckCount(pair.app, pair.store, REASONS[i], now - before[i]);

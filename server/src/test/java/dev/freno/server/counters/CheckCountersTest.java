@@ -284,6 +284,20 @@ class CheckCountersTest {
         assertThat(read(checks)).isEmpty();
     }
 
+    /** Regression: the page listed an app as waiting for a minute, although its last check had been allowed. */
+    @Test
+    void deltaReaderReportsTheReasonOfTheLatestCheckLast() {
+        CheckCounters counters = counters(1);
+        Consumer<CheckCountCallback> checks = counters.newCountDeltaReader();
+        count(counters, "a", "s0", FAILED);
+        count(counters, "a", "s0", ALLOWED);
+        assertThat(read(checks)).containsExactly("a mysql/s0 NO_HOSTS 1", "a mysql/s0 OK 1");
+
+        count(counters, "a", "s0", ALLOWED);
+        count(counters, "a", "s0", FAILED);
+        assertThat(read(checks)).containsExactly("a mysql/s0 OK 1", "a mysql/s0 NO_HOSTS 1");
+    }
+
     private static List<String> read(Consumer<CheckCountCallback> checks) {
         List<String> taken = new ArrayList<>();
         checks.accept((app, store, reason, count) -> taken.add(app + " " + store + " " + reason + " " + count));

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the host discovery scenarios on MariaDB, and adds those that do not depend on the kind of server. */
 @Tag("slow")
@@ -322,21 +324,20 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     /** A full server is no reason to hold jobs, and neither is a changed password while the connections work. */
-    @Test
-    void seedThatRefusesNewLoginsHoldsNoJobsWhileItIsTheSameServer() {
+    @ParameterizedTest
+    @ValueSource(strings = {"with max_user_connections -1", "identified by 'new'"})
+    void seedThatRefusesNewLoginsHoldsNoJobsWhileItIsTheSameServer(String accountChange) {
         String refusedLogins = "select variable_value from information_schema.global_status"
                 + " where variable_name = 'ABORTED_CONNECTS'";
-        try (SeededNode node = startNode()) {
+        // A probe that times out closes its connection, and could not log in again.
+        String stores = SeededNode.mySqlStores(first.address(), "\"ProbeDeadlineMillis\": 20000,");
+        try (SeededNode node = SeededNode.startAlone(directory, stores)) {
             node.awaitAllowed();
-            first.execute("set sql_log_bin = 0", "alter user watcher with max_user_connections -1");
+            first.execute("set sql_log_bin = 0", "alter user watcher " + accountChange);
             long before = first.queryLong(refusedLogins);
-            eventually("three refused logins", () -> first.queryLong(refusedLogins) >= before + 3);
-            expectWatched(node, second, first);
-
-            first.execute("set sql_log_bin = 0", "alter user watcher identified by 'new' with max_user_connections 0");
-            long atChange = first.queryLong(refusedLogins);
-            eventually("a rejected password", () -> first.queryLong(refusedLogins) > atChange);
-            eventually("its repetition", () -> first.queryLong(refusedLogins) > atChange + 1);
+            // The pause between refused logins doubles, so the third one can take almost a minute.
+            eventually(
+                    "three refused logins", Duration.ofMinutes(2), () -> first.queryLong(refusedLogins) >= before + 3);
             expectWatched(node, second, first);
         } finally {
             first.execute(

@@ -151,7 +151,7 @@ class ChangeCommandIT {
                 // However late the kill comes, the run stops at this lock, and leaves rows for the next run.
                 other.setAutoCommit(false);
                 lock.execute("select * from t where id = " + kills * MANY_ROWS / 4 + " for update");
-                try (FrenoProcess job = change(statement)) {
+                try (FrenoProcess job = change("--lock-timeout=1m", statement)) {
                     Eventually.eventually("some chunks", NodeFixture.SOON, () -> count("times = 1") > before);
                     job.kill();
                 }

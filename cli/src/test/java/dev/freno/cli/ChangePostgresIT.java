@@ -283,7 +283,7 @@ class ChangePostgresIT {
             long before = count("times = 1");
             // However late the kill comes, the run stops at the lock, and leaves rows for the next run.
             try (Connection _ = lockRow(kills * rows / 4);
-                    FrenoProcess job = change(directory, "--max-lag", "10s", statement)) {
+                    FrenoProcess job = change(directory, "--max-lag", "10s", "--lock-timeout=1m", statement)) {
                 Eventually.eventually("some chunks", NodeFixture.SOON, () -> count("times = 1") > before);
                 job.kill();
             }

@@ -530,7 +530,8 @@ abstract class ChangeRunContract {
         // after the commit, and sees that they match.
         execute("begin");
         execute("update orders set total = 0 where id in (1, 299, 300)");
-        try (FrenoProcess job = startChangeCommand(directory, "--delete-from", "orders", "--where", "total < 15")) {
+        try (FrenoProcess job = startChangeCommand(
+                directory, "--lock-timeout=1m", "--delete-from", "orders", "--where", "total < 15")) {
             Eventually.eventually("the count", NodeFixture.SOON, () -> job.out().contains("orders: 1 row matches"));
             execute("commit");
             assertThat(job.awaitExit()).as(job.logs()).isZero();

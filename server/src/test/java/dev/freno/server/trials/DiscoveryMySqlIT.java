@@ -88,6 +88,9 @@ class DiscoveryMySqlIT extends DiscoveryScenarios {
         third.execute("set global server_id = 2");
         try {
             set.replicate(third, first);
+            // MySQL reports Replica_IO_Running before the replica has registered with its source.
+            String readers = "select count(*) from information_schema.processlist where command like 'Binlog Dump%'";
+            eventually("the sessions of both replicas", () -> first.queryLong(readers) == 2);
             try (SeededNode node = startNode()) {
                 node.expectRefusalWithoutAny200("Give each replica its own server_id");
                 third.execute("stop replica", "set global server_id = 3", "start replica");

@@ -122,10 +122,18 @@ class DiscoveryPostgresIT {
             node.awaitAllowed();
 
             cluster.standby(0).stop();
+            awaitWalSenders(cluster, 1);
             node.restartAndExpectRefusal("standby.");
             node.run("skip-host", findStandbyName(node.awaitRefusal("standby.", "freno skip-host")));
             node.awaitAllowed();
         }
+    }
+
+    /** The primary lists a standby for a moment after the standby has stopped or has been promoted. */
+    private static void awaitWalSenders(PostgresCluster cluster, int count) {
+        eventually(
+                count + " WAL senders",
+                () -> cluster.primary().queryLong("select count(*) from pg_stat_replication") == count);
     }
 
     @Test
@@ -316,6 +324,7 @@ class DiscoveryPostgresIT {
                 if (isForgottenByTimer) {
                     node.awaitEvent("has forgotten standby.standby0");
                 } else {
+                    awaitWalSenders(cluster, 0);
                     node.restartAndExpectRefusal("standby.standby0");
                     node.run("forget-host", "standby.standby0");
                 }

@@ -285,6 +285,7 @@ class PageIT {
     @Test
     void undoRestoresTheOperatorsRuleWhileAnAlertThrottlesTheSameApp() throws Exception {
         try (LocalNode node = configured().start()) {
+            eventually("the node leads", () -> InProcessRaftGroup.isLeader(node));
             node.get("/throttle-app/archiver/ttl/0/ratio/0.5?reason=half");
             String alert = "{\"groupKey\":\"g\",\"status\":\"firing\",\"alerts\":[{\"status\":\"firing\","
                     + "\"labels\":{\"alertname\":\"OrdersSlow\"},\"startsAt\":\"" + Instant.now() + "\"}]}";
@@ -582,6 +583,7 @@ class PageIT {
     @Test
     void ruleForOneStoreDoesNotHideTheRuleForAllApps() {
         try (LocalNode node = configured().start()) {
+            eventually("the node leads", () -> InProcessRaftGroup.isLeader(node));
             node.get("/throttle-app/all");
             node.get("/throttle-app/archiver?store_name=billing");
             node.get("/check/archiver/mysql/main1");

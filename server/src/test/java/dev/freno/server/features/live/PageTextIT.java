@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.NeedsProgram;
 import dev.freno.lab.Program;
+import dev.freno.server.InProcessRaftGroup;
 import dev.freno.server.LocalNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -65,6 +66,7 @@ class PageTextIT {
                                         LocalNode.clusterJson("main1", "", deadHost)))
                         .start();
                 Browser browser = Browser.start()) {
+            eventually("the node leads", () -> InProcessRaftGroup.isLeader(node));
             for (String app : new String[] {"rtl\u202eabc", "\u200b", LONG_WORD.substring(0, 120)}) {
                 assertThat(node.get("/check/" + encoded(app) + "/mysql/" + LONG_STORE)
                                 .status())

@@ -41,7 +41,7 @@ public final class ApplySpeed {
         return now - behindAt < MEMORY;
     }
 
-    /** Returns whether no recent writes have shown even a lower bound of the speed. */
+    /** Returns whether the speed is the default, because no recent write has given a measurement or a lower bound. */
     boolean isAssumed(double now) {
         return now >= expiresAt;
     }

@@ -43,7 +43,7 @@ public final class BacklogEstimator {
     private boolean isOverdue;
     /** Since when the backlog has held jobs although the lag was below the threshold. */
     private double heldSince = Double.POSITIVE_INFINITY;
-    /** When the backlog was last full by more than a guess. */
+    /** When the backlog was last full, not counting possible false alarms ({@link #isGuess}). */
     private double provenFullAt = Double.NEGATIVE_INFINITY;
 
     private record Position(double appliedUntil, double reachedAt) {}
@@ -93,7 +93,8 @@ public final class BacklogEstimator {
                 .takeWhile(write -> write.countedAt <= oldestAt + usualStep.seconds() + noise / 2)
                 .mapToDouble(Write::bytes)
                 .summaryStatistics();
-        // At an assumed speed, only the largest count extends the time, or a flood of small writes would excuse itself.
+        // While the speed is only assumed, allow time for the largest write alone. Otherwise, each of many small writes
+        // would postpone the deadline.
         double bytesOfStep = speed.isAssumed(oldestAt) ? writesOfStep.getMax() : writesOfStep.getSum();
         double beganAt = Math.max(progressAt, oldestAt + usualDelay.seconds());
         return beganAt + longestStep() + bytesOfStep / speed.bytesPerSecond(oldestAt) + noise;
@@ -128,8 +129,8 @@ public final class BacklogEstimator {
         double drainTime = usualDelay.record(now - newestAt, threshold, now);
         double queuedFor = now - newestAt - usualDelay.seconds();
 
-        // After a stall, the position leaps to the present. A step that covers less than half of its wait shows a slow
-        // replica instead, and disproves an assumed speed. Scene: singleRowsOfManyWorkersAreHeldEarly.
+        // A replica that has only stalled catches up in one step. If a step covers less than half of the time that its
+        // writes have queued, the replica is slower than assumed. Scene: singleRowsOfManyWorkersAreHeldEarly.
         boolean isCreeping = speed.isAssumed(now) && queuedFor > Math.max(UsualDelay.RESOLUTION, 2 * advance);
         // A write can also wait for the next step of a position that advances rarely, such as a heartbeat.
         boolean wasBehind = isCreeping || queuedFor > Math.max(noise, longestStep());

@@ -372,7 +372,7 @@ public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests
 
     /** Makes probes more frequent at once, because jobs wait until a probe shows their writes as applied. */
     public void probeFrequently(long nowNanos) {
-        // A GET check requests the load, too, but does not end a pause between two probes. So it does not count here.
+        // Do not use lastLoadRequestNanos here: a GET check sets that field, too, but leaves the probes paused.
         boolean wasFrequent = nowNanos < frequentUntilNanos;
         frequentUntilNanos = nowNanos + LOAD_REQUEST_RETENTION.toNanos();
         recordClientRequestForLoad(nowNanos);

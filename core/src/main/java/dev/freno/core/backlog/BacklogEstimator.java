@@ -43,7 +43,7 @@ public final class BacklogEstimator {
     private boolean isOverdue;
     /** Since when the backlog has held jobs although the lag was below the threshold. */
     private double heldSince = Double.POSITIVE_INFINITY;
-    /** When the backlog was last full, not counting possible false alarms ({@link #isGuess}). */
+    /** When the backlog was last full while {@link #isGuess} was false. Each refill within seconds renews this time. */
     private double provenFullAt = Double.NEGATIVE_INFINITY;
 
     private record Position(double appliedUntil, double reachedAt) {}

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the built-in metric queries on real MariaDB replication. */
 @Tag("slow")
 class NamedQueriesIT {
-    private static final double DELAY_SECONDS = 3;
+    private static final int DELAY_SECONDS = 3;
 
     private MariaDbCluster lab;
     private InstanceKey replica;
@@ -51,7 +51,7 @@ class NamedQueriesIT {
                 ProbedStore utc = probing("heartbeat-utc:meta.heartbeat")) {
             List<ProbedStore> all = List.of(status, local, utc);
             all.forEach(store -> store.awaitValue(replica, value -> value < 2));
-            lab.delayReplica(0, Duration.ofSeconds((long) DELAY_SECONDS));
+            lab.delayReplica(0, Duration.ofSeconds(DELAY_SECONDS));
             // The lag has whole seconds, and is computed from the clocks of two servers.
             all.forEach(store ->
                     store.awaitValue(replica, value -> value >= DELAY_SECONDS - 1 && value < 3 * DELAY_SECONDS));
@@ -175,7 +175,8 @@ class NamedQueriesIT {
                 // The applier stops first.
                 assertThat(store.awaitFailure(host, "receiver running: No").kind())
                         .isEqualTo(ProbeFailureKind.REPLICATION_BROKEN);
-                both.execute("CHANGE MASTER 'second' TO MASTER_DELAY=3");
+                // The applier sleeps for whole seconds, so the lag can stay one second below the delay.
+                both.execute("CHANGE MASTER 'second' TO MASTER_DELAY=" + (DELAY_SECONDS + 1));
                 both.execute("START SLAVE 'second'");
                 store.awaitValue(host, value -> value >= DELAY_SECONDS && value < 3 * DELAY_SECONDS);
                 Eventually.eventually(

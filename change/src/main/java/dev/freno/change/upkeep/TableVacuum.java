@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
  * Implements {@code --vacuum} for one PostgreSQL table, including its partitions. Once the table has grown by a tenth, it is
@@ -63,14 +64,18 @@ public final class TableVacuum {
 
     private final String table;
     private final List<String> partitions;
+    private final LongSupplier nanoClock;
 
     private long limitBytes = -1;
     private long rowsSinceVacuum;
-    private long nextSizeNanos = System.nanoTime();
+    private long nextSizeNanos;
+    private long lastQueryNanos;
 
-    private TableVacuum(String table, List<String> partitions) {
+    private TableVacuum(String table, List<String> partitions, LongSupplier nanoClock) {
         this.table = table;
         this.partitions = partitions;
+        this.nanoClock = nanoClock;
+        this.nextSizeNanos = nanoClock.getAsLong();
     }
 
     /**
@@ -78,11 +83,11 @@ public final class TableVacuum {
      *
      * @param table a name that does not depend on the search path
      */
-    public static TableVacuum prepare(JobQuery query, String table) throws SQLException {
+    public static TableVacuum prepare(JobQuery query, String table, LongSupplier nanoClock) throws SQLException {
         List<String> partitions = query.rows(PARTITIONS, table).stream()
                 .map(row -> row.getOrDefault("name", ""))
                 .toList();
-        return new TableVacuum(table, partitions);
+        return new TableVacuum(table, partitions, nanoClock);
     }
 
     /**
@@ -114,12 +119,15 @@ public final class TableVacuum {
     /** Records the rows that a chunk has changed in this table. Returns the table's bytes if it is time to vacuum it. */
     public OptionalLong recordChangedRows(JobQuery query, long changedRows) {
         rowsSinceVacuum += changedRows;
-        long startNanos = System.nanoTime();
+        long startNanos = nanoClock.getAsLong();
         if (startNanos - nextSizeNanos < 0) {
             return OptionalLong.empty();
         }
         List<Map<String, String>> size = query.rowsIfPossible(SIZE, table).toList();
-        nextSizeNanos = startNanos + INTERVAL_IN_QUERY_TIMES * (System.nanoTime() - startNanos);
+        long queryNanos = nanoClock.getAsLong() - startNanos;
+        // One stalled query must not leave the table unwatched for many times as long.
+        nextSizeNanos = startNanos + INTERVAL_IN_QUERY_TIMES * Math.min(queryNanos, lastQueryNanos);
+        lastQueryNanos = queryNanos;
         if (size.isEmpty()) {
             return OptionalLong.empty();
         }

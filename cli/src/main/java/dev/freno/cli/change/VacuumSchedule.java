@@ -57,7 +57,7 @@ final class VacuumSchedule {
                 if (requiresRight) {
                     TableVacuum.requireRight(name, run.sessions());
                 }
-                vacuum = TableVacuum.prepare(job::queryBetweenSteps, name);
+                vacuum = TableVacuum.prepare(job::queryBetweenSteps, name, System::nanoTime);
                 vacuumsOfRun.put(name, vacuum);
             }
             found = List.of(vacuum);

@@ -51,6 +51,9 @@ final class HeapTrimmer {
                 && MemoryNotificationInfo.from((CompositeData) notification.getUserData())
                         .getPoolName()
                         .equals(pool.getName())) {
+            // The JVM notifies again only after the usage has been below the threshold. Other threads can exceed the
+            // next threshold before it is set, so the threshold is lifted during the collection.
+            setUsageThreshold(Long.MAX_VALUE);
             System.gc();
             updateUsageThreshold();
         }
@@ -62,8 +65,11 @@ final class HeapTrimmer {
     private void updateUsageThreshold() {
         MemoryUsage collected = pool.getCollectionUsage();
         long inUse = collected == null ? 0 : collected.getUsed();
-        long most = pool.getUsage().getMax();
-        long allowed = inUse + Math.max(LEAST_GARBAGE, inUse / 4);
-        pool.setUsageThreshold(most < 0 ? allowed : Math.min(allowed, most));
+        setUsageThreshold(inUse + Math.max(LEAST_GARBAGE, inUse / 4));
+    }
+
+    private void setUsageThreshold(long bytes) {
+        long maxBytes = pool.getUsage().getMax();
+        pool.setUsageThreshold(maxBytes < 0 ? bytes : Math.min(bytes, maxBytes));
     }
 }

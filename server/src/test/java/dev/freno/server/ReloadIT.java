@@ -90,6 +90,11 @@ class ReloadIT {
 
     @Test
     void reloadRemovesOneStoreAndAddsAnother() {
+        node.get("/throttle-app/held");
+        Eventually.eventually(LocalNode.AWAIT_TIMEOUT, () -> {
+            node.get("/check/held/mysql/leaving");
+            assertThat(node.text("/metrics")).contains("freno_app_wait_seconds_total{app=\"held\"");
+        });
         change("\"leaving\"", "\"coming\"", "applied");
         assertThat(node.sendCheck("leaving").status()).isEqualTo(404);
         node.awaitCheckStatus("coming", 200);

@@ -203,6 +203,7 @@ public final class WaitMeter {
     }
 
     synchronized void writeMetrics(MetricWriter metrics) {
+        totalMillis.keySet().removeIf(series -> causes.stores().findStore(series.store) == null);
         totalMillis.forEach((series, millis) -> metrics.addSample(
                 "freno_app_wait_seconds_total",
                 millis / 1e3,

@@ -125,6 +125,7 @@ public final class RaftGroup implements Group {
                 forced,
                 announcement,
                 node,
+                tuning,
                 delay -> scheduler.executeAfter(delay, this::runPeriodicTasks),
                 moments,
                 this::notifyLeadershipChange);

@@ -9,6 +9,7 @@ import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.QuorumTracker;
 import dev.freno.server.group.raft.ratis.RaftNode;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
+import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,8 +45,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Ratis calls this class on its own threads and under its locks, so only {@link #handOverBeforeStop} blocks.
  */
 final class RaftLeadership implements QuorumTracker.Listener {
-    private static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(2);
-
     /**
      * The duration of the leader lease in a single-node group. It can be longer than usual because no other node can
      * become leader, but it still expires if the process freezes.
@@ -54,7 +53,6 @@ final class RaftLeadership implements QuorumTracker.Listener {
 
     private static final Duration RECENT_REPLY_WINDOW = Duration.ofSeconds(1);
     private static final Duration NOTE_LIMIT = Duration.ofMillis(500);
-    private static final Duration ELECTION_LIMIT = Duration.ofMillis(700);
     private static final long POLL_NANOS = 2_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftLeadership.class);
@@ -63,6 +61,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     private final ForcedLeadershipMonitor forced;
     private final LeadershipLogEntry.LeaderAnnouncement announcement;
     private final RaftNode node;
+    private final RaftTuning tuning;
     private final Consumer<Duration> scheduleRenewal;
     private final TimeSource moments;
     private final Runnable onLeaseValid;
@@ -81,6 +80,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
             ForcedLeadershipMonitor forced,
             LeadershipLogEntry.LeaderAnnouncement announcement,
             RaftNode node,
+            RaftTuning tuning,
             Consumer<Duration> scheduleRenewal,
             TimeSource moments,
             Runnable onLeaseValid) {
@@ -88,6 +88,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         this.forced = forced;
         this.announcement = announcement;
         this.node = node;
+        this.tuning = tuning;
         this.scheduleRenewal = scheduleRenewal;
         this.moments = moments;
         this.onLeaseValid = onLeaseValid;
@@ -205,7 +206,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
 
     /**
      * Gives up leadership permanently because this node is stopping, and transfers it to a follower if there is one.
-     * Blocks until another node is the leader, for at most two seconds.
+     * Blocks until another node is the leader, for at most {@link RaftTuning#handOverTimeout}.
      */
     void handOverBeforeStop() {
         if (forced.isActive()) {
@@ -277,8 +278,8 @@ final class RaftLeadership implements QuorumTracker.Listener {
                     for (RaftPeerId successor : quorum.responsiveFollowers(RECENT_REPLY_WINDOW)) {
                         if (isElectedLeader()) {
                             var _ = awaitSuccessfulReply(
-                                    () -> node.transferLeadership(successor, ELECTION_LIMIT),
-                                    ELECTION_LIMIT.plusMillis(50));
+                                    () -> node.transferLeadership(successor, tuning.transferTimeout()),
+                                    tuning.transferTimeout().plusMillis(50));
                         }
                     }
                 })
@@ -287,7 +288,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
 
     /** Transfers leadership, and returns whether another node is now the leader. The lease must already have ended. */
     private boolean handOverTo(List<RaftPeerId> successors) {
-        long deadline = moments.now().nanos() + HAND_OVER_LIMIT.toNanos();
+        long deadline = moments.now().nanos() + tuning.handOverTimeout().toNanos();
         // Record in the raft log that the lease is released, so that the next leader need not wait for it to expire.
         boolean isReleaseCommitted = commitLeadershipLogEntry(new LeadershipLogEntry.LeaseRelease(members.ownName()));
         LOG.debug(
@@ -302,7 +303,8 @@ final class RaftLeadership implements QuorumTracker.Listener {
             if (isAnotherNodeLeader() || left <= 0 || !node.isLeaderReady()) {
                 break;
             }
-            Duration limit = Duration.ofNanos(Math.clamp(left, 1_000_000, ELECTION_LIMIT.toNanos()));
+            Duration limit = Duration.ofNanos(
+                    Math.clamp(left, 1_000_000, tuning.transferTimeout().toNanos()));
             if (!awaitSuccessfulReply(() -> node.transferLeadership(successor, limit), limit.plusMillis(50))) {
                 LOG.info("{} did not take over leadership from {} in time", successor, members.ownName());
             }

@@ -32,4 +32,14 @@ public record RaftTuning(
             1000,
             Duration.ofSeconds(20),
             Duration.ofMillis(250));
+
+    /** Returns the time that one follower gets to take over leadership: 700 ms by default. */
+    public Duration transferTimeout() {
+        return electionTimeout.multipliedBy(14).dividedBy(5);
+    }
+
+    /** Returns the time that all followers together get to take over leadership: 2 s by default. */
+    public Duration handOverTimeout() {
+        return electionTimeout.multipliedBy(8);
+    }
 }

@@ -117,9 +117,10 @@ public final class RatisSettings {
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
         // Shorten the time for which a leader that has stepped down stays out of elections; the default is 10 s. A
         // single node gains nothing by stepping down, but still needs a finite value, because it may get followers
-        // while it runs.
+        // while it runs. Ratis also makes a leader step down after a JVM pause of this length, so the value is not
+        // below the election timeout.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                properties, toTimeDuration(Duration.ofSeconds(sole ? 30 : 1)));
+                properties, toTimeDuration(Duration.ofSeconds(sole ? 30 : Math.max(1, timeout.toSeconds()))));
         // Keep the raft server running after a long JVM pause. By default, Ratis closes it after a pause of one minute,
         // but leaves the process running.
         RaftServerConfigKeys.setCloseThreshold(properties, toTimeDuration(Duration.ofDays(3650)));

@@ -81,4 +81,24 @@ public final class Eventually {
     public static void eventually(String description, Callable<Boolean> condition) {
         eventually(description, DEFAULT_TIMEOUT, condition);
     }
+
+    /**
+     * Polls until the condition is true, and runs the invariant's assertions before each poll. A failed invariant ends
+     * the wait, whereas a failed assertion within a condition is retried.
+     */
+    public static void awaitWithInvariant(String description, Callable<Boolean> condition, Runnable invariant) {
+        List<AssertionError> violations = new ArrayList<>();
+        eventually(description, () -> {
+            try {
+                invariant.run();
+            } catch (AssertionError violation) {
+                violations.add(violation);
+                return true;
+            }
+            return condition.call();
+        });
+        if (!violations.isEmpty()) {
+            throw violations.getFirst();
+        }
+    }
 }

@@ -46,6 +46,17 @@ final class EventuallyTest {
     }
 
     @Test
+    void invariantThatFailsOnlyOnceFailsTheWait() {
+        AtomicInteger polls = new AtomicInteger();
+        assertThatThrownBy(() -> Eventually.awaitWithInvariant(
+                        "condition",
+                        () -> polls.get() > 3,
+                        () -> assertThat(polls.incrementAndGet()).as("poll").isNotEqualTo(2)))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("[poll]");
+    }
+
+    @Test
     void zeroTimeoutStillEvaluatesTheCondition() {
         eventually("condition", Duration.ZERO, () -> true);
     }

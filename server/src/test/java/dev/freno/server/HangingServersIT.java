@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.Eventually;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
@@ -160,7 +161,9 @@ class HangingServersIT {
     void metricQueryBlockedByATableLockKeepsItsConnection() throws SQLException {
         Kind kind = kinds().getLast();
         postgres.primary().execute("create table jobs (n int)", "grant select on jobs to public");
-        String keys = "\"Metrics\": {\"jobs\": {\"MetricQuery\": \"select count(*) from jobs\"}}";
+        // The server has only the last tenth of the deadline to cancel the query, before freno drops the connection.
+        String keys = "\"ProbeDeadlineMillis\": 5000,"
+                + " \"Metrics\": {\"jobs\": {\"MetricQuery\": \"select count(*) from jobs\"}}";
         String first =
                 "select pid from pg_stat_activity where application_name = 'freno' order by backend_start limit 1";
         try (LocalNode node = LocalNode.prepareConfigWithKeys("", kind.store(keys, kind.server.address()))
@@ -211,12 +214,14 @@ class HangingServersIT {
     private static long mostSessions(Kind kind, LocalNode node) {
         AtomicLong most = new AtomicLong();
         Set<Long> questions = new HashSet<>();
-        eventually("several questions", LocalNode.AWAIT_TIMEOUT, () -> {
-            most.accumulateAndGet(kind.countSessions(), Math::max);
-            questions.add(kind.slowQueryId());
-            assertThat(node.get(kind.path()).status()).isNotEqualTo(200);
-            return questions.size() > MOST_SESSIONS + 1;
-        });
+        Eventually.awaitWithInvariant(
+                "several questions",
+                () -> {
+                    most.accumulateAndGet(kind.countSessions(), Math::max);
+                    questions.add(kind.slowQueryId());
+                    return questions.size() > MOST_SESSIONS + 1;
+                },
+                () -> assertThat(node.get(kind.path()).status()).isNotEqualTo(200));
         return most.get();
     }
 }

@@ -6,6 +6,7 @@ import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MariaDbTestServer;
 import dev.freno.lab.SharedTestCluster;
@@ -102,10 +103,10 @@ final class ImpostorLeaderIT {
             assertThat(asked.getAndSet(0)).isPositive();
         }
         try (LocalNode node = node(", \"GroupSecret\": \"" + "5e".repeat(32) + "\"")) {
-            eventually("the liar is asked", AWAIT_TIMEOUT, () -> {
-                assertThat(reasonOfCheck(node)).isEqualTo("NO_LEADER");
-                return asked.get() > 2;
-            });
+            Eventually.awaitWithInvariant(
+                    "the liar is asked",
+                    () -> asked.get() > 2,
+                    () -> assertThat(reasonOfCheck(node)).isEqualTo("NO_LEADER"));
             assertThat(node.get("/throttle-app/a").status()).isEqualTo(503);
         }
     }

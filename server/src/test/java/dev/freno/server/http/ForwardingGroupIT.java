@@ -322,14 +322,10 @@ class ForwardingGroupIT {
         old.close();
 
         RaftNode asked = nodes.getFirst();
-        eventually(
+        Eventually.awaitWithInvariant(
                 "a check",
-                Eventually.DEFAULT_TIMEOUT,
-                () -> {
-                    assertThat(asked.get("/check/held/mysql/ok").status()).isIn(404, 417);
-                    return asked.get("/check/app/mysql/ok").status();
-                },
-                status -> status == 200);
+                () -> asked.get("/check/app/mysql/ok").status() == 200,
+                () -> assertThat(asked.get("/check/held/mysql/ok").status()).isIn(404, 417));
         awaitAnswers();
         for (RaftNode node : nodes) {
             assertThat(status(node, "/check/held/mysql/ok")).isEqualTo(417);

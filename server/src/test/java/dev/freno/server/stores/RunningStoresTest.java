@@ -186,11 +186,10 @@ class RunningStoresTest {
     private void reload(@Nullable String asked, Cluster... clusters) {
         List<StoreConfig> latest = configuration(clusters);
         running.reloadStores(latest);
-        Eventually.eventually("the new configuration", () -> {
+        Eventually.awaitWithInvariant("the new configuration", () -> isServed(latest), () -> {
             if (asked != null) {
                 assertThat(check(asked).reason()).isEqualTo(CheckReason.OK);
             }
-            return isServed(latest);
         });
     }
 
@@ -258,10 +257,10 @@ class RunningStoresTest {
         assertThat(check("orders").reason()).isEqualTo(CheckReason.OK);
         assertThat(isServed(latest)).isFalse();
         late.countDown();
-        Eventually.eventually("the new configuration", () -> {
-            assertThat(check("orders").reason()).isEqualTo(CheckReason.OK);
-            return isServed(latest);
-        });
+        Eventually.awaitWithInvariant(
+                "the new configuration",
+                () -> isServed(latest),
+                () -> assertThat(check("orders").reason()).isEqualTo(CheckReason.OK));
         assertThat(check("pair").reason()).isEqualTo(CheckReason.NO_SUCH_STORE);
     }
 
@@ -289,10 +288,10 @@ class RunningStoresTest {
         List<StoreConfig> latest = configuration(new Cluster("one", "a"), new Cluster("two", "b").isFallback());
         running.reloadStores(latest);
         late.countDown();
-        Eventually.eventually("the new configuration", () -> {
-            assertThat(check("unknown").reason()).isEqualTo(CheckReason.OK);
-            return isServed(latest);
-        });
+        Eventually.awaitWithInvariant(
+                "the new configuration",
+                () -> isServed(latest),
+                () -> assertThat(check("unknown").reason()).isEqualTo(CheckReason.OK));
         reload("unknown", new Cluster("three", "a").isFallback());
     }
 

@@ -7,6 +7,7 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand.ThrottleApp;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Throttle;
+import dev.freno.lab.Eventually;
 import dev.freno.lab.FaultProxy;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.group.CommandResult;
@@ -85,13 +86,12 @@ final class BackendLostResponsesIT {
                 CapturedLog failures = new CapturedLog(BackendErrors.class)) {
             MySqlGroup leader = open(network.port()).group();
             awaitLeading(leader);
-            for (int i = 0; !failures.lines().toString().contains("over: the lease"); i++) {
-                assertThat(i).as("answers lost, and none of them to a renewal").isLessThan(20);
-                long failed = failures.lines().size();
-                network.dropResponseTo(NAME); // the response to the node's health report, or to a lease renewal
-                eventually("it is lost", SOON, network::hasDroppedResponse);
-                eventually("it is over", SOON, () -> failures.lines().size() >= failed + 2);
-            }
+            network.dropResponseTo("update service_election set share_domain");
+            eventually("the response is dropped", SOON, network::hasDroppedResponse);
+            eventually(
+                    "the lease is renewed",
+                    SOON,
+                    () -> failures.lines().toString().contains("over: the lease"));
             assertThat(leader.isLeader()).isTrue();
             assertThat(log.lines()).isEmpty();
         }
@@ -139,10 +139,10 @@ final class BackendLostResponsesIT {
             int said = log.lines().size();
             relay.closeAndRefuseConnections();
             relay.clearFaults();
-            eventually("it is noticed", SOON, () -> {
-                assertThat(frozen.group().isLeader()).isFalse();
-                return log.lines().size() > said;
-            });
+            Eventually.awaitWithInvariant(
+                    "it is noticed",
+                    () -> log.lines().size() > said,
+                    () -> assertThat(frozen.group().isLeader()).isFalse());
             assertThat(started.isLeader()).isTrue();
             frozen.group().close();
             assertThat(fixture.queryText("select service_id from %s.service_election"))

@@ -227,6 +227,7 @@ class DiscoveryPostgresIT {
             PostgresServer promoted = cluster.standby(0);
             node.awaitAllowed();
             former.stop();
+            former.takeSnapshot();
             promoted.execute("select pg_promote()");
             floating.redirectToPort(promoted.port());
             node.restart();
@@ -234,6 +235,9 @@ class DiscoveryPostgresIT {
 
             former.start();
             node.awaitRefusal(former.address());
+            // The former primary has written WAL since the promotion, and could not follow the new timeline.
+            former.stop();
+            former.restoreSnapshot();
             former.replicateFrom(FreePorts.allocate());
             node.restartAndExpectRefusal(former.address(), "primary_conninfo");
             former.replicateFrom(promoted.port());
@@ -288,8 +292,9 @@ class DiscoveryPostgresIT {
             PostgresServer copy = cluster.standby(0);
             node.awaitAllowed();
             copy.alterSystemSetting("primary_conninfo", "");
-            node.awaitRefusal("standby.standby0", "forget-host");
+            node.awaitRefusal("receives no WAL", "freno forget-host " + copy.address());
             node.run("forget-host", copy.address());
+            node.awaitRefusal("standby.standby0", "forget-host");
             node.run("forget-host", "standby.standby0");
             node.awaitAllowed();
             copy.execute("select pg_promote()");

@@ -37,7 +37,7 @@ class AuroraIT {
                     "grant all on shop.* to job",
                     "grant select on aurora.* to job");
             String url = "mysql://job@" + aurora.address() + "/shop";
-            try (ServedDatabase freno = new ServedDatabase(home, url)) {
+            try (ServedDatabase freno = serveWithLaggingReader(writer, url)) {
                 waitsForReaders(freno, writer, url, "shop.old_orders");
 
                 writer.execute("update aurora.instance set id = 'db2', is_reader = 1");
@@ -82,7 +82,7 @@ class AuroraIT {
                 }
             }
             String url = "postgresql://job@" + writer.address() + "/postgres";
-            try (ServedDatabase freno = new ServedDatabase(home, url)) {
+            try (ServedDatabase freno = serveWithLaggingReader(writer, url)) {
                 waitsForReaders(freno, writer, url, "job.old_orders");
 
                 writer.execute("revoke execute on function aurora.aurora_replica_status from public");
@@ -92,8 +92,12 @@ class AuroraIT {
         }
     }
 
-    private void waitsForReaders(ServedDatabase freno, DatabaseServer writer, String url, String table) {
+    private ServedDatabase serveWithLaggingReader(DatabaseServer writer, String url) {
         writer.execute("update aurora.instances set millis = 30000 where server_id = 'db2'");
+        return new ServedDatabase(home, url);
+    }
+
+    private void waitsForReaders(ServedDatabase freno, DatabaseServer writer, String url, String table) {
         freno.awaitRefusalAndNoApproval("THRESHOLD_EXCEEDED", "reader.db2");
         try (MovableJobClock clock = new MovableJobClock(home);
                 FrenoProcess job = startJob(url)) {

@@ -73,6 +73,8 @@ class ConfigReloadIT {
     void configReloadFailsForAFileThatTheNodeDoesNotUse() throws IOException {
         try (NodeFixture node = NodeFixture.start(directory, "{\"Clusters\": {}}")) {
             node.awaitLeadership();
+            // The node answers requests a moment before it lists its configuration files.
+            node.awaitBodyContaining("/group", "freno.conf.json");
             Path other = directory.resolve("other.json");
             Files.copy(node.config(), other);
             ExitCodeAndOutput ofOther = CommandNode.runWithoutServer("config", "reload", "--config", other.toString());

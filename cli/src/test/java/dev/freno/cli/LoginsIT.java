@@ -257,6 +257,12 @@ class LoginsIT {
             assertThat(large).hasSize(2_000_000);
             FutureTask<Boolean> running = new FutureTask<>(() -> statement.execute(longQuery));
             Thread.ofPlatform().daemon().start(running);
+            if (address.startsWith("postgresql")) {
+                // The driver sends only one cancellation for each statement, and an idle backend ignores it.
+                String sleeping = "select count(*) from pg_stat_activity where wait_event = 'PgSleep'";
+                Eventually.eventually(
+                        "the statement runs", () -> postgres.primary().queryLong(sleeping) > 0);
+            }
             Eventually.eventually("the statement is cancelled", () -> cancel(statement) && running.isDone());
         }
     }

@@ -44,6 +44,7 @@ class AuroraPostgresIT {
                                 + " $$ values ('writer', 'MASTER_SESSION_ID', null::float8)"
                                 + " union all select 'reader', 'b3-45', millis from aurora.lag $$",
                         "alter role freno set search_path = aurora, pg_catalog");
+        lab.awaitCaughtUp(lab.standby(0), lab.primary());
         node = LocalNode.prepareConfigWithKeys("", """
                 "PostgreSQL": {"User": "%s", "Password": "%s", "Clusters": {%s}}
                 """.formatted(

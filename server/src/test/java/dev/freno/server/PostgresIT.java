@@ -404,6 +404,11 @@ class PostgresIT {
             });
             awaitAllowed(STORES);
         }
+        eventually(
+                "the WAL sender has released the slot",
+                () -> lab.primary()
+                        .queryText("select active from pg_replication_slots where slot_name = 'orders'")
+                        .equals("f"));
         lab.primary().execute("select pg_drop_replication_slot('orders')");
         var _ = eventually(
                 "no slot", LocalNode.AWAIT_TIMEOUT, () -> host("slots", "slot.orders"), JsonNode::isMissingNode);

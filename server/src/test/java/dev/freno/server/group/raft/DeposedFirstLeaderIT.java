@@ -49,7 +49,10 @@ final class DeposedFirstLeaderIT {
                 "all nodes have begun the group",
                 () -> nodes.open().stream()
                         .allMatch(node -> Files.exists(nodes.fixtureOf(node).logDirectory())));
-        eventually("the first leader has a log", () -> !logOfDeposedNode().isEmpty());
+        // Ratis creates the log segment before it writes the entry, and discards queued writes when it closes.
+        eventually(
+                "the first leader has written its first log entry",
+                () -> TestLogSegments.readTermOfFirstEntry(logOfDeposedNode().getFirst()) > 0);
         nodes.close(DEPOSED);
         removeHooks();
         nodes.commitThrottle("archiver");

@@ -234,6 +234,9 @@ class MySqlPositionIT {
                     "create table meta.heartbeat_utc (ts datetime(6) not null, server_id int unsigned not null primary key)");
             pair.replicate("source_log_file='" + file + "', source_log_pos=4, source_auto_position=0");
             pair.replica.execute("start replica");
+            // Source_UUID is empty until the receiver has logged in, and binlog coordinates need that UUID.
+            pair.writeHeartbeat();
+            pair.awaitLatestHeartbeat(pair.replica);
             pair.setHeartbeatPaused(false);
             try (ProbedStore store = probing(pair, pair.replica)) {
                 awaitUpToDate(store, pair.replica);

@@ -84,6 +84,10 @@ class ProbingIT {
         try (ProbedStore store = ProbedStore.of(lab.probeUser()).setHosts(List.of(replica))) {
             store.awaitValue(replica);
             lab.replica(0).closeIdleConnection();
+            // A frozen server cannot finish closing the lab's connection, which would count as a leak.
+            Eventually.eventually(
+                    "only freno's connection",
+                    () -> Sockets.tcpStatesToPort(replica.port()).size() == 1);
             lab.freezeReplica(0);
             store.awaitFailure(replica, ProbeFailureKind.TIMEOUT);
             int before = store.failureCount();

@@ -49,7 +49,9 @@ final class TwinDatabases implements AutoCloseable {
     static TwinDatabases start(ServerProduct kind) throws SQLException {
         switch (kind) {
             case POSTGRESQL -> {
-                PostgresCluster cluster = PostgresCluster.start(TestClusterConfig.ofReplicas(0));
+                // The snapshot of an automatic ANALYZE would keep a job's VACUUM from removing rows.
+                PostgresCluster cluster =
+                        PostgresCluster.start(TestClusterConfig.ofReplicas(0).withSetting("autovacuum", "off"));
                 cluster.primary()
                         .execute(
                                 "create role job superuser login",
@@ -65,6 +67,8 @@ final class TwinDatabases implements AutoCloseable {
                         .withSetting("innodb-flush-method", "nosync")
                         .withSetting("innodb-doublewrite", "OFF")
                         .withSetting("innodb-file-per-table", "OFF"));
+                // A heartbeat would count as a request of the application.
+                cluster.heartbeatWriter().pause();
                 return createMySqlDatabases(kind, cluster.primary(), cluster::close);
             }
             case MYSQL -> {

@@ -31,13 +31,18 @@ class DormantGroupIT {
     @BeforeEach
     void start() {
         lab = SharedTestCluster.reset();
+        // A replica that lacks a write at the moment of waking is known to be complete only up to the last dormant
+        // probe.
+        lab.heartbeatWriter().pause();
+        lab.repairReplica(0);
+        lab.repairReplica(1);
         group = InProcessRaftGroup.start(
                 3,
                 () -> LocalNode.prepareConfig(
                         lab,
                         clusterJson(
                                 STORE,
-                                "\"DormantProbeMillis\": 60000, \"FreshnessMillis\": 3000",
+                                "\"DormantProbeMillis\": 60000, \"FreshnessMillis\": 3000, \"ProbeDeadlineMillis\": 20000",
                                 lab.replica(0).address(),
                                 lab.replica(1).address())),
                 LocalNode.QUICKLY_IDLE);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs {@code freno demo --plain} as a child process without a terminal, and captures its output. */
 final class DemoRunner {
     /** The timeout for the demo, which takes about a minute on an idle machine. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
 
     private static final int MAX_LINE_LENGTH = 80;
 

@@ -266,7 +266,7 @@ class ChangeCommandIT {
                 Statement lock = other.createStatement()) {
             other.setAutoCommit(false);
             lock.execute("update change_it.t set times = 1");
-            try (FrenoProcess job = change("--dry-run", "--delete-from", "t", "--where", "old")) {
+            try (FrenoProcess job = change("--dry-run", "--lock-timeout=3s", "--delete-from", "t", "--where", "old")) {
                 Eventually.eventually(
                         "it says why", NodeFixture.SOON, () -> job.out().contains("has locked rows"));
                 other.rollback();

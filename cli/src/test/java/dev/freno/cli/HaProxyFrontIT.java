@@ -66,7 +66,9 @@ final class HaProxyFrontIT {
                         lab.probeUser().password(),
                         lab.replica(0).address()));
         List<Integer> nodes = group.members().stream().map(GroupMember::port).toList();
-        proxy = start(Files.readString(CONFIG), PORT, nodes, directory);
+        // During a slow election, a follower returns 404 after 1.7 s. HAProxy would time out first, and return 504.
+        String template = Files.readString(CONFIG).replace("set-timeout server 1500ms", "set-timeout server 10s");
+        proxy = start(template, PORT, nodes, directory);
     }
 
     /** Starts HAProxy with the text of {@link #CONFIG}, but with local addresses and a long health check timeout. */

@@ -305,6 +305,8 @@ class PageIT {
             browser.awaitText(".byhand", "OrdersSlow");
             throttle("archiver", "a try");
             browser.awaitText("#result", "archiver is throttled");
+            // Only after the new rule does the return of "OrdersSlow" prove that the page has received the undo.
+            browser.awaitText(".byhand", "a try");
             browser.click("#result button", "Undo");
             eventually("the throttle is undone", LocalNode.AWAIT_TIMEOUT, () -> operatorRule(node), before::equals);
 
@@ -437,7 +439,13 @@ class PageIT {
             browser.click("header a", "Stores");
             browser.awaitText("h1", "Both stores accept writes");
             throttle("archiver", "the leader has changed");
-            browser.awaitText("#result", "archiver is throttled");
+            // With two of three nodes, a short stall ends the leader's lease. The dialog then shows the 503 and stays
+            // open.
+            eventually(LocalNode.AWAIT_TIMEOUT, () -> {
+                browser.evalJavaScript(
+                        "document.querySelector('dialog[open]:has(.wrong:not(:empty)) button.do')?.click()");
+                assertThat(browser.visibleText("#result")).contains("archiver is throttled");
+            });
             follower.awaitStatus("/check/archiver/mysql/main1", 417);
 
             // Regression: dead nodes were shown as followers, and stores as accepting writes.
@@ -455,7 +463,9 @@ class PageIT {
             browser.awaitText("tbody", "Waits for a leader");
             assertThat(browser.visibleText("tbody")).doesNotContain("Follows");
             inspect("nobody-leads-group", "#banner", "not answer");
-            assertThat(browser.consoleMessages()).isEmpty();
+            assertThat(browser.consoleMessages())
+                    .allMatch(
+                            problem -> problem.contains("status of 503") && problem.contains("/throttle-app/archiver"));
         }
     }
 

@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,20 +62,20 @@ class WebhooksIT {
                         before.replace("/one\", \"Topics\": [\"stores\"]", "/two\", \"Topics\": [\"rules\"]"));
                 node.watchConfigFile().reloadNow();
             }
-            String message = eventually(
-                            "the new address is told",
-                            LocalNode.AWAIT_TIMEOUT,
-                            () -> {
-                                leader.get("/throttle-app/archiver/ttl/5?reason=index");
-                                return messages.stream()
-                                        .filter(each -> each.startsWith("/two"))
-                                        .findFirst();
-                            },
-                            Optional::isPresent)
-                    .orElseThrow();
-            JsonNode told = new ObjectMapper().readTree(message.substring("/two ".length()));
-            assertThat(told.path("text").asString()).startsWith("archiver is throttled, until ");
-            assertThat(told.path("events").path(0).path("Reason").asString()).isEqualTo("index");
+            // After a leader change, a queued store event or a failed command may precede the throttle.
+            eventually(LocalNode.AWAIT_TIMEOUT, () -> {
+                leader.get("/throttle-app/archiver/ttl/5?reason=index");
+                assertThat(messages)
+                        .filteredOn(each -> each.startsWith("/two "))
+                        .anySatisfy(message -> {
+                            JsonNode body = new ObjectMapper().readTree(message.substring("/two ".length()));
+                            assertThat(body.path("text").asString().lines())
+                                    .anyMatch(line -> line.startsWith("archiver is throttled, until "));
+                            assertThat(body.path("events").valueStream())
+                                    .anyMatch(event ->
+                                            event.path("Reason").asString("").equals("index"));
+                        });
+            });
         } finally {
             receiver.stop(0);
         }

@@ -203,10 +203,12 @@ class WritersIT {
             WRITERS.forEach(account -> primary.execute(
                     "create user %s identified by '%s'".formatted(account, PASSWORD),
                     "grant insert on app.* to " + account));
-            LocalNode.UnstartedNode prepared = LocalNode.prepareConfigWithKeys(
-                    "", """
+            LocalNode.UnstartedNode prepared = LocalNode.prepareConfigWithKeys("", """
                     "MySQL": {"User": "freno", "Password": "%s", "ThrottleThreshold": 1, %s, "Clusters": {%s}}
-                    """.formatted(PASSWORD, ACCOUNTS, LocalNode.clusterJson("main1", "", replica.address())));
+                    """.formatted(
+                            PASSWORD,
+                            ACCOUNTS,
+                            LocalNode.clusterJson("main1", LocalNode.LONG_TIMEOUT_KEYS, replica.address())));
             try (LocalNode node = prepared.start()) {
                 awaitMessage(node, "mysql/main1", "grant select on performance_schema.*");
             }

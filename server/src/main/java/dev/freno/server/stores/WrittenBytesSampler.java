@@ -10,10 +10,10 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the counts of the bytes that a primary has written. It counts while jobs ask and the primary writes. On an
- * idle primary, it counts only briefly after a turn, or after a check that follows a pause and so may begin a job. It
- * counts often only while a burst is likely: during turns, at the start of a job, and after large writes. Guarded by
- * the store's lock.
+ * Schedules the counts of the bytes that a primary has written. Bytes are counted while jobs ask and the primary
+ * writes. An idle primary is queried only briefly after a turn, or after a check that follows a pause and so may begin
+ * a job. Counts are frequent only while a burst is likely: during turns, at the start of a job, and after large writes.
+ * Guarded by the store's lock.
  */
 final class WrittenBytesSampler {
     /** Jobs that write twenty times as fast as a replica applies then add a fifth of the threshold between two counts. */

@@ -50,7 +50,7 @@ class ExplainTest {
                 .isEqualTo(
                         "archiver must wait on broken: replica-1:3306 has no value: access denied (Access denied for user …).");
         assertThat(text("/archiver/mysql/cold"))
-                .isEqualTo("archiver must wait on cold: none of its hosts has been read yet.");
+                .isEqualTo("archiver must wait on cold: not all of its hosts have been read.");
         assertThat(text("/archiver/mysql/nohosts"))
                 .isEqualTo("archiver must wait on nohosts: it has no host that counts.");
         assertThat(explain("/archiver/mysql/nohosts").get("Steps").toString())

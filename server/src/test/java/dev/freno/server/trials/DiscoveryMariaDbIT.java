@@ -89,6 +89,23 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
     }
 
     @Test
+    void nodeWhoseSeedReturnsAtTheSameAddressRefusesChecksUntilEachReplicaIsMeasured() {
+        third.execute("stop replica sql_thread");
+        set.insertOrder(first);
+        first.execute("set sql_log_bin = 0", "alter user watcher account lock");
+        try (SeededNode node = startNode()) {
+            try {
+                node.expectRefusalWithoutAny200(first.address());
+            } finally {
+                first.execute("set sql_log_bin = 0", "alter user watcher account unlock");
+            }
+            node.expectRefusalWithoutAny200(third.address());
+            third.execute("start replica");
+            node.awaitAllowed();
+        }
+    }
+
+    @Test
     void passivePrimaryThatIsDownAtStartupIsProbedOnceItReturns() {
         set.replicate(first, second);
         set.shutDown(second);
@@ -267,6 +284,8 @@ class DiscoveryMariaDbIT extends DiscoveryScenarios {
                 "grant replica monitor, replication master admin, process on *.* to watcher",
                 "grant replication slave on *.* to copier",
                 "set global server_id = 99, gtid_domain_id = 7",
+                // A heartbeat that is still under way must not reach the new binary log.
+                "drop table meta.heartbeat",
                 "reset master");
         foreign.execute("create database if not exists app");
         return foreign;

@@ -325,7 +325,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                 "it was behind, and has not been healthy for long enough: " + host + " "
                         + describeValue(finding.value(), metric, note);
             case NO_HOSTS -> "it has no host that counts";
-            case NOT_COLLECTED_YET -> "none of its hosts has been read yet";
+            case NOT_COLLECTED_YET -> "not all of its hosts have been read";
             case APP_DENIED, LOW_PRIORITY, NO_SUCH_STORE, SHARE_DOMAIN, NO_LEADER, NO_APP, EXEMPT ->
                 throw new IllegalArgumentException("no finding is " + finding.reason());
         };

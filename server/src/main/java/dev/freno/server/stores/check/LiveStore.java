@@ -435,12 +435,25 @@ public final class LiveStore {
                 Set.of());
     }
 
+    /**
+     * A metric without a value regains one only after each host's first reading. The end of a failure often reveals
+     * hosts, as when a primary can be asked for its replicas again, and the host that lags may be the last to answer.
+     */
+    private MetricAggregate aggregateToPublish(int metric) {
+        MetricAggregate latest = addDiscoveryFailure(metrics.get(metric).aggregate());
+        boolean regainsValue = latest instanceof MetricAggregate.HighestValue
+                && !(state.aggregates().get(metric) instanceof MetricAggregate.HighestValue);
+        return regainsValue && metrics.get(metric).isAnyFirstReadingPending() ? MetricAggregate.NOT_COLLECTED : latest;
+    }
+
     private void updateStateSnapshot() {
         if (isInBatch) {
             return;
         }
         List<MetricAggregate> aggregates = new ArrayList<>(metrics.size());
-        metrics.forEach(metric -> aggregates.add(addDiscoveryFailure(metric.aggregate())));
+        for (int metric = 0; metric < metrics.size(); metric++) {
+            aggregates.add(aggregateToPublish(metric));
+        }
         StoreState latest = new StoreState(spec, aggregates, readOnlyPrimary, false, state.backlogs());
         state = recovery == null
                 ? latest

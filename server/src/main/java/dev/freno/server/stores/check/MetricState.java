@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The aggregate is "not collected yet" until host discovery has first reported, and each of those first hosts has a
  * reading or has timed out: the host that lags may be the last to answer. A host that joins later is left out until its
- * first reading.
+ * first reading. If the metric has no value meanwhile, {@link LiveStore} awaits that reading before it publishes one.
  */
 final class MetricState {
     /**
@@ -173,7 +173,8 @@ final class MetricState {
             aggregation = advanced;
             grace.recordAggregate(aggregate());
         }
-        return !aggregate().equals(previousAggregate);
+        // LiveStore may be waiting for this host's first reading, even if the aggregate is unchanged.
+        return before.reading() == null || !aggregate().equals(previousAggregate);
     }
 
     /** Recomputes the metric's value over all hosts if that was postponed, and returns whether it was. */
@@ -230,6 +231,10 @@ final class MetricState {
         return metric.probeTarget().isReadFromEachHost()
                 && host.reading() instanceof MetricReading.Failure failure
                 && failure.kind() == ProbeFailureKind.NOT_CAUGHT_UP;
+    }
+
+    boolean isAnyFirstReadingPending() {
+        return hosts.values().stream().anyMatch(host -> isFirstReadingPending(host, lastAggregationNanos));
     }
 
     /** Returns whether a host's first reading is still pending and has not timed out. */
@@ -319,7 +324,7 @@ final class MetricState {
                         hostsIncludingLastResort(), ignore, metric.freshnessNanos(), nowNanos);
             }
             if (!hasFirstReadings && !hosts.isEmpty()) {
-                hasFirstReadings = hosts.values().stream().noneMatch(host -> isFirstReadingPending(host, nowNanos));
+                hasFirstReadings = !isAnyFirstReadingPending();
                 aggregation = hasFirstReadings
                         ? aggregation
                         : new AggregationResult(MetricAggregate.NOT_COLLECTED, aggregation.recomputeAtNanos());

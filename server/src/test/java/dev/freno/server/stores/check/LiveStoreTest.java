@@ -142,6 +142,32 @@ final class LiveStoreTest {
         assertThat(other.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.Failed.class);
     }
 
+    @Test
+    void failedMetricRegainsAValueOnlyAfterTheNewHostsAreRead() {
+        live.setHosts(List.of(A), at(0));
+        live.recordReading(A, 0, new MetricReading.Failure(ProbeFailureKind.AUTH, "", 10), at(10));
+        live.setHosts(List.of(A, B), at(11));
+        assertThat(aggregate()).isInstanceOf(MetricAggregate.Failed.class);
+        read(live, A, 0, 1, 12);
+        assertThat(aggregate()).isEqualTo(MetricAggregate.NOT_COLLECTED);
+        read(live, B, 0, 0, 13);
+        assertThat(value(live, 0)).isEqualTo(1);
+    }
+
+    @Test
+    void hostThatEndsADiscoveryFailureIsAwaitedUntilItTimesOut() {
+        live.setHosts(List.of(A), at(0));
+        read(live, A, 0, 1, 10);
+        var unlisted = new MetricReading.Failure(ProbeFailureKind.NO_DATA, "cannot list its replicas", 10);
+        live.setDiscoveryFailures(List.of(new HostReading(A, HostStatus.COUNTED, 10, unlisted)));
+        live.setHosts(List.of(A, B), at(11));
+        live.setDiscoveryFailures(List.of());
+        read(live, A, 0, 1, FRESHNESS);
+        assertThat(aggregate()).isEqualTo(MetricAggregate.NOT_COLLECTED);
+        live.reaggregateIfReadingsExpired(at(12 + FRESHNESS));
+        assertThat(aggregate()).isInstanceOf(MetricAggregate.Failed.class);
+    }
+
     /** Regression: after a brief empty host list, the first host to respond decided alone. */
     @Test
     void metricWaitsForAllHostsAgainAfterAnEmptyHostList() {

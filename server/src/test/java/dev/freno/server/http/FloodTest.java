@@ -141,6 +141,9 @@ class FloodTest {
                     }
                 }
             }
+            // Connections are accepted in order. Without this request, the count may be 0 because none was accepted
+            // yet.
+            assertThat(node.get("/lb-check").status()).isEqualTo(200);
             eventually("they are gone", () -> node.metricValue("freno_http_connections") == 0);
             node.api.failureLog.logBrokenConnections();
             assertThat(others.lines()).isEmpty();

@@ -118,7 +118,9 @@ class Http1Test {
                 RawHttpClient client = new RawHttpClient(InetAddress.ofLiteral("127.0.0.2"), node.port)) {
             client.send("GET /lb-check HTTP/1.1\r\nHost: freno\r\n\r\n");
             assertThat(client.readResponse(false).status()).isEqualTo(200);
-            assertThatThrownBy(() -> new RawHttpClient(node.port)).isInstanceOf(ConnectException.class);
+            // Another test may listen on the same ephemeral port at 127.0.0.1, but on no other address.
+            assertThatThrownBy(() -> new RawHttpClient(InetAddress.ofLiteral("127.0.0.3"), node.port))
+                    .isInstanceOf(ConnectException.class);
         }
     }
 }

@@ -37,7 +37,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests queries that one node sends to all other nodes of its group. */
 class PeerQueryClientTest {
     private static final GroupSecret SECRET = new GroupSecret(new byte[GroupSecret.LENGTH]);
-    private static final PeerQueryLimits SMALL = new PeerQueryLimits(1000, 1500, 3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+    private static final PeerQueryLimits LARGE = new PeerQueryLimits(1 << 20, 8 << 20, 100, TIMEOUT);
+    private static final PeerQueryLimits SMALL = new PeerQueryLimits(1000, 1500, 3, TIMEOUT);
 
     private final Vertx vertx = Vertx.vertx();
     private final Context loop = vertx.getOrCreateContext();
@@ -114,7 +116,7 @@ class PeerQueryClientTest {
     }
 
     private List<PeerReply> queryOtherNodes(GroupSecret... secrets) {
-        PeerQueryClient others = others(PeerQueryLimits.DEFAULT, secrets);
+        PeerQueryClient others = others(LARGE, secrets);
         return onLoop(() -> others.queryNodes(groupRequest(), member -> true));
     }
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.lab.Eventually;
+import dev.freno.lab.FreePorts;
 import dev.freno.server.VertxCleanup;
 import dev.freno.server.net.HttpFetcher.FetchedResponse;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -118,9 +120,11 @@ class HttpFetcherTest {
             request.response().setChunked(true).write("a");
         });
         URI url = URI.create("http://127.0.0.1:" + port);
-        List<Future<FetchedResponse>> pages =
-                Stream.generate(() -> fetcher.get(url, SHORT, KIB)).limit(50).toList();
-        for (Future<FetchedResponse> page : pages) {
+        // Only timers that are set on the event loop fire in order: the deadline before the equal connect timeout.
+        Promise<List<Future<FetchedResponse>>> pages = Promise.promise();
+        vertx.runOnContext(_ -> pages.complete(
+                Stream.generate(() -> fetcher.get(url, SHORT, KIB)).limit(50).toList()));
+        for (Future<FetchedResponse> page : await(pages.future())) {
             assertFails(page, "no complete answer within 100 ms");
         }
         Eventually.eventually("open connections", LONG, open::get, count -> count == 0);
@@ -149,11 +153,8 @@ class HttpFetcherTest {
     }
 
     @Test
-    void refusedConnectionFailsTheRequest() throws IOException {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+    void refusedConnectionFailsTheRequest() {
+        int port = FreePorts.allocate();
         assertFails(fetcher.get(URI.create("http://127.0.0.1:" + port), LONG, KIB), "refused");
     }
 
@@ -221,10 +222,7 @@ class HttpFetcherTest {
 
     @Test
     void statusRequestFailsOnTimeoutRefusalOrUnknownHost() throws IOException {
-        int free;
-        try (ServerSocket closed = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            free = closed.getLocalPort();
-        }
+        int free = FreePorts.allocate();
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> await(status("127.0.0.1", silent.getLocalPort(), SHORT)))
                     .hasMessageContaining("no complete answer");

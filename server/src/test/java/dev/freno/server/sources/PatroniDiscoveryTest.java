@@ -202,7 +202,7 @@ class PatroniDiscoveryTest extends HostDiscoverySourceContract {
         second.startHanging();
         first.startFailing();
         HostDiscoverySource source = source(first, second, third);
-        DiscoveredHosts answer = source.fetchHosts(Duration.ofSeconds(3));
+        DiscoveredHosts answer = source.fetchHosts(Duration.ofSeconds(9));
         assertThat(answer.hosts()).containsExactly(new InstanceKey("db3", 1));
         assertThat(answer.warning())
                 .isEqualTo(

@@ -175,8 +175,11 @@ class RunningStoresTest {
     }
 
     private CheckVerdict check(String store) {
-        CheckRequest request = checker.resolveFallbackStore(CheckRequest.forWriteCheck("job", "mysql", store));
-        return checker.check(request);
+        // A check reads the registry several times, and is refused if a reload removes its store between two reads.
+        synchronized (running) {
+            CheckRequest request = checker.resolveFallbackStore(CheckRequest.forWriteCheck("job", "mysql", store));
+            return checker.check(request);
+        }
     }
 
     /**

@@ -37,6 +37,7 @@ public final class PeerQueryClient {
     private final int maxAnswer;
     private final ByteBudget budget;
     private final Semaphore permits;
+    private final Duration timeout;
 
     /**
      * The limits on concurrent queries to other nodes.
@@ -44,10 +45,11 @@ public final class PeerQueryClient {
      * @param answer the maximum size of one node's response, in bytes
      * @param answers the total size of the responses that are incomplete or are waiting for other nodes' responses
      * @param maxRequests the maximum number of concurrent requests, each to one node
+     * @param timeout the time after which a node counts as not answering
      */
-    public record PeerQueryLimits(int answer, int answers, int maxRequests) {
+    public record PeerQueryLimits(int answer, int answers, int maxRequests, Duration timeout) {
         /** The limits on queries to other nodes that are used in production. */
-        public static final PeerQueryLimits DEFAULT = new PeerQueryLimits(8 << 20, 64 << 20, 256);
+        public static final PeerQueryLimits DEFAULT = new PeerQueryLimits(8 << 20, 64 << 20, 256, RESPONSE_TIMEOUT);
     }
 
     /** The result of querying one other node. Immutable. */
@@ -77,8 +79,9 @@ public final class PeerQueryClient {
         this.maxAnswer = limits.answer();
         this.budget = new ByteBudget(limits.answers());
         this.permits = new Semaphore(limits.maxRequests());
+        this.timeout = limits.timeout();
         this.nodes = nodes;
-        this.client = nodes.createHttpClient(vertx, CONNECTIONS_TO_EACH, limits.maxRequests(), RESPONSE_TIMEOUT);
+        this.client = nodes.createHttpClient(vertx, CONNECTIONS_TO_EACH, limits.maxRequests(), timeout);
     }
 
     /**
@@ -97,7 +100,7 @@ public final class PeerQueryClient {
     }
 
     /**
-     * Sends a request to the selected other nodes. The future completes within {@link #RESPONSE_TIMEOUT} and never fails. The
+     * Sends a request to the selected other nodes. The future completes within the timeout and never fails. The
      * replies are in the order of the group's members.
      */
     public Future<List<PeerReply>> queryNodes(ForwardedRequest request, Predicate<MemberStatus> selected) {
@@ -106,8 +109,8 @@ public final class PeerQueryClient {
                 .filter(member -> !member.self() && selected.test(member))
                 .map(member -> queryNodes(member, request, exchanges))
                 .toList();
-        long timer = vertx.setTimer(
-                RESPONSE_TIMEOUT.toMillis(), late -> exchanges.forEach(exchange -> exchange.cancel(NO_ANSWER)));
+        long timer =
+                vertx.setTimer(timeout.toMillis(), late -> exchanges.forEach(exchange -> exchange.cancel(NO_ANSWER)));
         return Future.join(answers).map(all -> {
             vertx.cancelTimer(timer);
             exchanges.forEach(HttpExchange::releaseBuffer);

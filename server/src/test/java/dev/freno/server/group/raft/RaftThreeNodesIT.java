@@ -221,7 +221,7 @@ final class RaftThreeNodesIT {
             // On a busy machine, the leader may notice first that the target is gone.
             assertThat(answer).isIn("ok", nodes.raftAddressOf(target) + " is not a member that answers");
             if (answer.equals("ok")) {
-                // The lease is suspended for less than a second, which polling isLeader could miss.
+                // The lease is suspended only until the transfer fails, which polling isLeader could miss.
                 eventually(
                         "the lease has been suspended",
                         () -> nodes.leadershipChangesOf(first).size() > changesBefore);

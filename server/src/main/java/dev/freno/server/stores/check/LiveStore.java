@@ -453,6 +453,7 @@ public final class LiveStore {
         List<MetricAggregate> aggregates = new ArrayList<>(metrics.size());
         for (int metric = 0; metric < metrics.size(); metric++) {
             aggregates.add(aggregateToPublish(metric));
+            metrics.get(metric).recordPublishedAggregate(aggregates.getLast());
         }
         StoreState latest = new StoreState(spec, aggregates, readOnlyPrimary, false, state.backlogs());
         state = recovery == null

@@ -78,6 +78,11 @@ final class MetricState {
         return aggregation.aggregate();
     }
 
+    /** Only a published value enables grace periods: a primary whose replicas cannot be listed also has a lag of 0. */
+    void recordPublishedAggregate(MetricAggregate published) {
+        grace.recordAggregate(published);
+    }
+
     List<HostReading> hostReadings() {
         return (usesFallbackHosts ? hostsIncludingLastResort() : hosts.values())
                 .stream().sorted(Comparator.comparing(HostReading::host)).toList();
@@ -171,7 +176,6 @@ final class MetricState {
             aggregate(nowNanos);
         } else {
             aggregation = advanced;
-            grace.recordAggregate(aggregate());
         }
         // LiveStore may be waiting for this host's first reading, even if the aggregate is unchanged.
         return before.reading() == null || !aggregate().equals(previousAggregate);
@@ -330,7 +334,6 @@ final class MetricState {
                         : new AggregationResult(MetricAggregate.NOT_COLLECTED, aggregation.recomputeAtNanos());
             }
             nextAggregationNanos = nowNanos + AGGREGATION_PAUSE_NANOS_PER_HOST * hosts.size();
-            grace.recordAggregate(aggregation.aggregate());
         }
     }
 

@@ -340,6 +340,19 @@ final class LiveStoreTest {
     }
 
     @Test
+    void valueThatADiscoveryFailureHidesEnablesNoGracePeriod() {
+        LiveStore store = graceful(new MetricSpec("default", 5, FRESHNESS));
+        store.setHosts(List.of(A), at(0));
+        var unlisted = new MetricReading.Failure(ProbeFailureKind.AUTH, "", 0);
+        store.setDiscoveryFailures(List.of(new HostReading(A, HostStatus.COUNTED, 0, unlisted)));
+        read(store, A, 0, 0, 1);
+        store.setHosts(List.of(A, B), at(2));
+        store.setDiscoveryFailures(List.of());
+        read(store, B, 0, 600, 3);
+        assertThat(value(store, 0)).isEqualTo(600);
+    }
+
+    @Test
     void gracePeriodEndsSeparatelyForEachMetric() {
         LiveStore store = graceful(new MetricSpec("lag", 5, FRESHNESS), new MetricSpec("load", 5, FRESHNESS));
         store.setHosts(List.of(A), at(0));

@@ -205,7 +205,7 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             case NOT_COLLECTED_YET ->
                 new RefusalCauseAndRemedy(
                         "Some servers have not answered or caught up yet. This happens just after freno starts, and"
-                                + " when the store or all its servers are new.",
+                                + " when the store or its servers are new.",
                         "If this lasts longer than a few seconds, see `freno status --hosts`.");
             case NO_LEADER ->
                 new RefusalCauseAndRemedy(

@@ -10,6 +10,7 @@ import dev.freno.server.group.raft.disk.RaftDataReader;
 import dev.freno.server.group.raft.disk.TestLogSegments;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
+import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,11 @@ final class RaftAdviceIT {
     private RaftNodes nodes;
 
     private void open(int count) throws Exception {
-        nodes = new RaftNodes(count, directory, SingleNodeRaftFixture.FAST);
+        open(count, SingleNodeRaftFixture.FAST);
+    }
+
+    private void open(int count, RaftTuning tuning) throws Exception {
+        nodes = new RaftNodes(count, directory, tuning);
         nodes.openAll();
         nodes.commitThrottle("before");
         nodes.awaitEqualRules();
@@ -87,7 +92,8 @@ final class RaftAdviceIT {
 
     @Test
     void recoveryAdviceForAGroupOfThreeLosesNoRule() throws Exception {
-        open(3);
+        // An election during its removal can make the returning node stop, and need a restart.
+        open(3, SingleNodeRaftFixture.STEADY);
         nodes.close(2);
         nodes.commitThrottle("later");
         nodes.awaitEqualRules();

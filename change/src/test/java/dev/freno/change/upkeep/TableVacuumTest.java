@@ -20,7 +20,7 @@ class TableVacuumTest {
 
     @BeforeEach
     void prepare() throws SQLException {
-        vacuum = TableVacuum.prepare((_, _) -> List.of(), "events", nowNanos::get);
+        vacuum = TableVacuum.prepare((sql, values) -> List.of(), "events", nowNanos::get);
     }
 
     @Test
@@ -43,7 +43,7 @@ class TableVacuumTest {
     }
 
     private boolean isDueAfterChunk(long tableBytes, Duration queryTime) {
-        JobQuery size = (_, _) -> {
+        JobQuery size = (sql, values) -> {
             nowNanos.addAndGet(queryTime.toNanos());
             return List.of(Map.of("bytes", Long.toString(tableBytes), "rows", Long.toString(ROWS)));
         };

@@ -87,8 +87,6 @@
     <!-- How many JVMs run a module's integration tests side by side; each takes up to half a gigabyte. Modules with many tests set more.
       Maven builds two modules at a time, and two cores bear about six of these JVMs. -->
     <it.forks>1</it.forks>
-    <!-- A digit before the number of each test JVM, so that modules that are tested at the same time get different ports. See FreePorts. -->
-    <lab.place/>
 
     <!-- What a JVM of ours needs to start without warnings: Netty and Ratis load natives and use Unsafe. The optimizing compiler
       would take half of the CPU of processes that live for minutes. Nodes keep their keys in memory, behind an empty password that
@@ -435,7 +433,7 @@
         <version>3.5.6</version>
         <configuration>
           <!-- The server's tests hold a third of a gigabyte. In a tight heap, full collections stop all tests for seconds. -->
-          <argLine>${test.jvm.args} -Dfreno.lab.process=${lab.place}${surefire.forkNumber} -Xms1200m -Xmx1200m</argLine>
+          <argLine>${test.jvm.args} -Dfreno.lab.inMemory=true -Xms1200m -Xmx1200m</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- Prints only the totals and the failures of a module, instead of two lines for each test class. -->
           <statelessTestsetInfoReporter>
@@ -490,7 +488,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <argLine>${test.jvm.args} -Dfreno.lab.process=${lab.place}${surefire.forkNumber} -Xmx1g</argLine>
+          <argLine>${test.jvm.args} -Dfreno.lab.inMemory=true -Xmx1g</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- Prints only the totals and the failures of a module, instead of two lines for each test class. -->
           <statelessTestsetInfoReporter>

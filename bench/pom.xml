@@ -12,7 +12,6 @@
   <description>The oracles, the benchmarks and the demo, apart from what is installed on servers</description>
 
   <properties>
-    <lab.place>3</lab.place>
     <it.forks>3</it.forks>
   </properties>
 

@@ -14,7 +14,6 @@
   <properties>
     <!-- The Java client needs this module. -->
     <bytecode.release>17</bytecode.release>
-    <lab.place>6</lab.place>
     <it.forks>3</it.forks>
   </properties>
 

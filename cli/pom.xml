@@ -12,7 +12,6 @@
   <description>The freno command</description>
 
   <properties>
-    <lab.place>3</lab.place>
     <!-- Most of these tests run when no other module is left to use the processors. -->
     <it.forks>3</it.forks>
   </properties>

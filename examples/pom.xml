@@ -12,7 +12,6 @@
   <description>Builds the example projects as their readers would, and runs them before a real node and real databases</description>
 
   <properties>
-    <lab.place>6</lab.place>
     <!-- ./mvnw says where a JDK 17 is, if there is one. -->
     <example.java.home>${java.home}</example.java.home>
   </properties>

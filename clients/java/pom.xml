@@ -14,7 +14,6 @@
 
   <properties>
     <bytecode.release>17</bytecode.release>
-    <lab.place>6</lab.place>
     <it.forks>2</it.forks>
     <!-- The tests run on the oldest Java that the client is for, too. -->
     <test.jvm.args>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.args>

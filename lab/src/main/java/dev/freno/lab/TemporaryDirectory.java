@@ -54,7 +54,7 @@ class TemporaryDirectory implements AutoCloseable {
      * a test creates. Only the JVMs of tests have the property, so benchmarks and the demo always use the disk.
      */
     private static boolean mayUseMemory() {
-        return System.getProperty("freno.lab.process") != null
+        return Boolean.getBoolean("freno.lab.inMemory")
                 && MEMORY.toFile().getUsableSpace() >= LEAST_FREE_MEMORY_BYTES
                 && allowsPrograms(MEMORY);
     }

@@ -16,13 +16,18 @@ final class FreePortsTest {
     @Test
     void allocatedPortsAreDistinctAndBindable() throws IOException {
         Set<Integer> ports = new HashSet<>();
-        for (int i = 0; i < 50; i++) {
+        for (int i = 0; i < 300; i++) {
             int port = FreePorts.allocate();
             assertThat(ports.add(port)).isTrue();
             try (ServerSocket socket = new ServerSocket(port)) {
                 assertThat(socket.getLocalPort()).isEqualTo(port);
             }
         }
+    }
+
+    @Test
+    void blockOfAnAllocatedPortCannotBeReservedAgain() {
+        assertThat(FreePorts.tryReserveBlockOf(FreePorts.allocate())).isFalse();
     }
 
     @Test

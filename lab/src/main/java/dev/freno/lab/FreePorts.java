@@ -24,7 +24,7 @@ public final class FreePorts {
     private static final int BLOCK_SIZE = 250;
     private static final int HIGHEST = firstEphemeralPort(Path.of("/proc/sys/net/ipv4/ip_local_port_range"));
 
-    /** Stay open until the JVM ends. */
+    /** The sockets that reserve this JVM's blocks, and are never closed. */
     private static final List<DatagramSocket> RESERVATIONS = new ArrayList<>();
 
     private static final List<Integer> UNUSED = new ArrayList<>();
@@ -59,7 +59,7 @@ public final class FreePorts {
         throw new IllegalStateException("no free port between " + LOWEST + " and " + HIGHEST);
     }
 
-    /** A block belongs to the JVM that has bound its first port for UDP. The kernel frees it even after a kill. */
+    /** Reserves a block by binding the block's first port for UDP. The kernel releases that port when the JVM ends. */
     static synchronized boolean tryReserveBlockOf(int port) {
         try {
             RESERVATIONS.add(new DatagramSocket(port - port % BLOCK_SIZE, InetAddress.getLoopbackAddress()));

@@ -125,7 +125,7 @@ public final class TableVacuum {
         }
         List<Map<String, String>> size = query.rowsIfPossible(SIZE, table).toList();
         long queryNanos = nanoClock.getAsLong() - startNanos;
-        // One stalled query must not leave the table unwatched for many times as long.
+        // Use the shorter of the last two query times, so that a single stall does not suspend the size checks.
         nextSizeNanos = startNanos + INTERVAL_IN_QUERY_TIMES * Math.min(queryNanos, lastQueryNanos);
         lastQueryNanos = queryNanos;
         if (size.isEmpty()) {

@@ -436,8 +436,8 @@ public final class LiveStore {
     }
 
     /**
-     * A metric without a value regains one only after each host's first reading. The end of a failure often reveals
-     * hosts, as when a primary can be asked for its replicas again, and the host that lags may be the last to answer.
+     * After a failure, a metric stays "not collected" until each host has a first reading. Discovery often finds new
+     * replicas just as the primary becomes reachable again, and a lagging replica may be the last to answer.
      */
     private MetricAggregate aggregateToPublish(int metric) {
         MetricAggregate latest = addDiscoveryFailure(metrics.get(metric).aggregate());

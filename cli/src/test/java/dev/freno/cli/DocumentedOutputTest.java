@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Uses the manual as a golden file: the output that the README and the pages in {@code docs} show for a command must
- * equal its real output. A fake node supplies the responses.
+ * equal its real output. A fake node supplies the responses. Output that a page only describes is spelled out here.
  */
 class DocumentedOutputTest {
     private static final String OLD = "http://old:8087";
@@ -81,26 +81,16 @@ class DocumentedOutputTest {
         WAITS("slow-jobs.md", "$ freno status --app archiver --since 12h", DocumentedOutputTest::waits),
         SERVE_DATABASE("start.md", "shop on db1 (MariaDB 11.4)", DocumentedOutputTest::serveDatabase),
         STATUS("on-call.md", "$ freno status", DocumentedOutputTest::status),
-        EXPLAIN("on-call.md", "$ freno explain --app archiver --store main1", DocumentedOutputTest::explain),
-        EXPLAIN_TURNS("turns.md", "$ freno explain --app purge --store main1", DocumentedOutputTest::explainTurns),
-        EXPLAIN_NO_TURNS(
-                "turns.md", "$ freno explain --app backfill --store main1", DocumentedOutputTest::explainNoTurns),
         THROTTLE(
                 "on-call.md",
                 "$ freno throttle archiver --for 30m --reason 'locks on orders'",
                 DocumentedOutputTest::throttle),
         THROTTLED("on-call.md", "$ freno throttled", DocumentedOutputTest::throttled),
         EVENTS("on-call.md", "$ freno events --since 2h", DocumentedOutputTest::events),
-        GROUP_WITHOUT_LEADER("on-call.md", "$ sudo freno group status", DocumentedOutputTest::groupWithoutLeader),
         WHAT_IF(
                 "commands.md",
                 "main1 with a threshold of 0.5 s instead of 1 s, in the last 24 h:",
                 DocumentedOutputTest::whatIf),
-        CONFIG_CHECK(
-                "migrating.md",
-                "note: freno-new.conf.json: DefaultThrottleTTLMinutes: throttles without a TTL"
-                        + " expire after an hour; in the original they never expire. Set 0 to keep that",
-                DocumentedOutputTest::configCheck),
         COMPARE(
                 "migrating.md",
                 "3 checks for 1 min: 1 of them is answered differently.",
@@ -180,6 +170,59 @@ class DocumentedOutputTest {
                 .extracting(Sample::name)
                 .as("a new one belongs into Shown, or into OTHERS if no command prints it")
                 .containsExactlyInAnyOrderElementsOf(known);
+    }
+
+    @Test
+    void explainListsTheWorkersThatTakeTurns() {
+        assertThat(explainTurns()).isEqualTo("""
+                purge may write to main1 now: db2:3306 is 0.38 s behind, the threshold is 1 s.
+
+                Workers that take turns:
+                APP       RUNNING  WAITING  SLOWED BY
+                purge     2        30       turns, paced by a replica
+                backfill  0        4        turns of higher priority
+                """);
+    }
+
+    @Test
+    void explainAddsAdvice() {
+        assertThat(explain()).isEqualTo("""
+                archiver must wait on main1: replica-2:3306 is 2.71 s behind, the threshold is 1 s.
+                What to do: Wait, or find out which transaction or lock delays the server. If jobs can do without that server, leave it out with 'freno skip-host'.
+                """);
+    }
+
+    @Test
+    void explainPrintsWhyAStoreGivesNoTurns() {
+        assertThat(explainNoTurns()).isEqualTo("""
+                backfill may write to main1 now: db5:3306 is at 0.2, the threshold is 1.
+                main1 gives no turns: none of its metrics is a lag. If your own query returns
+                the age of a heartbeat in seconds, set MetricIsAge.
+                """);
+    }
+
+    @Test
+    void groupStatusShowsTheNodesThatAreDown() {
+        assertThat(groupWithoutLeader()).isEqualTo("""
+                NODE                      VOTES  STATE        TERM  COMMITTED  APPLIED  VERSION  CLOCK
+                freno1.example.com:10008  yes    follower     2     14         14       1.8.0    agrees
+                freno2.example.com:10008  yes    unreachable  -     -          -                         connection refused
+                freno3.example.com:10008  yes    unreachable  -     -          -                         connection refused
+                error: the group has no leader
+                error: no majority of the members answers, so no node can lead, and commands are refused
+                """);
+    }
+
+    @Test
+    void configCheckListsTheKeysWithAnotherMeaning() throws Exception {
+        assertThat(configCheck()).isEqualTo("""
+                note: freno-new.conf.json: DefaultThrottleTTLMinutes: throttles without a TTL expire after an hour; in the original they never expire. Set 0 to keep that
+                note: freno-new.conf.json:4: RaftDataDir: a node does not start in a directory that the original has used: give it another one, and copy the rules with 'freno import-rules'
+                note: freno-new.conf.json:5: MemcacheServers: while both run, both write the same keys, unless one has another MemcachePath
+                note: freno-new.conf.json:12: Stores.MySQL.Clusters: a cluster without usable hosts refuses writes; versions of the original freno from 2026 on allow writes, unless FailOnNoHosts is set
+                freno-new.conf.json: fine, 2 stores
+                note: everybody who reaches this node may throttle apps and skip hosts: "Anonymous": "ask" in the configuration prevents that
+                """);
     }
 
     private static String run(FakeFreno node, String command, String... arguments) {

@@ -19,7 +19,7 @@ public record TableStorage(long lowestId, long highestId, String definition) {
         NONE,
         /** Some partitions were added, dropped or replaced. */
         PARTIAL,
-        /** The table has its former definition, but none of its former storage. */
+        /** The table and all its partitions have new data files without an {@code ALTER TABLE}, as after {@code TRUNCATE}. */
         REPLACED,
         /** A reading is missing, or the table was altered or created again, with or without its rows. */
         UNKNOWN

@@ -14,7 +14,7 @@ import java.util.List;
  * <p>Pure: all times are parameters, in seconds. Not thread-safe.
  */
 final class OwnOvershootDetector {
-    /** Enough for one measurement before a stall, one during it, and one after it. */
+    /** How many measurements of the replicas' speed are kept. A stall can lower two in a row, so a third one is needed. */
     private static final int REMEMBERED_SPEEDS = 3;
 
     /** With fewer measurements, one stall can have lowered them all, so the rows must take this multiple of the threshold. */

@@ -528,6 +528,23 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 .contains("even the smallest chunk", "items (order_id) refers to ", "orders without an index");
     }
 
+    /** Regression: the resumed job updated the rows without a name endlessly, because their slug stays NULL. */
+    @Test
+    void updateOfAKeylessTableEndsWithANewKeyAlthoughRowsStillMatch() throws SQLException {
+        executeSql("CREATE TABLE tags AS SELECT n AS id, CASE WHEN n % 3 = 0 THEN 'A' END AS name, NULL::text AS slug"
+                + " FROM generate_series(1, 600) n");
+        ChangeTask task = new ChangeTask.Update("tags", "slug = lower(name)", "slug IS NULL");
+        runOneChunk(createJob(task));
+        executeSql("ALTER TABLE tags ADD PRIMARY KEY (id)");
+
+        ChangeJob resumed = createJob(task);
+        for (int chunks = 0; !runOneChunk(resumed).isLast(); chunks++) {
+            assertThat(chunks).isLessThan(10);
+        }
+
+        assertThat(countRows("tags WHERE slug = 'a'")).isEqualTo(200);
+    }
+
     @Test
     void updateOfAKeylessTableContinuesAfterTheTableHasGainedAKey() throws SQLException {
         executeSql("CREATE TABLE flags AS SELECT n AS id, 0 AS flag FROM numbers");

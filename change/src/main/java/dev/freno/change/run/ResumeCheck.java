@@ -123,10 +123,21 @@ final class ResumeCheck {
      */
     private static boolean mayDiscardCheckpoint(
             Connection connection, Dialect dialect, ChangePlan plan, Checkpoint checkpoint) throws SQLException {
+        if (beganAsKeylessUpdate(plan, checkpoint)) {
+            return true;
+        }
         if (plan.repeatSafety().givesSameResult()) {
             return plan.isDelete() || hasProvablyChangedNothing(connection, dialect, plan, checkpoint);
         }
         return plan.repeatSafety().processesNoRowTwice() && checkpoint.state() == Checkpoint.State.EXPIRED;
+    }
+
+    /**
+     * An update without a key returns to all matching rows in each run, so it can start again once the table has a key.
+     * It must do so, because a plan with a key has no {@code DoneMark}, which keeps it from updating a row endlessly.
+     */
+    private static boolean beganAsKeylessUpdate(ChangePlan plan, Checkpoint checkpoint) {
+        return checkpoint.keyColumns().equals(TableKey.NO_KEY) && plan.matching() != null && !plan.isDelete();
     }
 
     private static Outcome startAgain(SavedCheckpoint saved, String cause, Consumer<String> notices) {
@@ -296,7 +307,9 @@ final class ResumeCheck {
      */
     static ChangePlan planWithKeyFromCheckpoint(Connection connection, ChangePlan plan, @Nullable SavedCheckpoint saved)
             throws SQLException {
-        if (saved == null || saved.checkpoint().state() != Checkpoint.State.RUNNING) {
+        if (saved == null
+                || saved.checkpoint().state() != Checkpoint.State.RUNNING
+                || beganAsKeylessUpdate(plan, saved.checkpoint())) {
             return plan;
         }
         TableKey key = plan.key().findKeyWithColumns(connection, keyColumns(saved.checkpoint(), plan));

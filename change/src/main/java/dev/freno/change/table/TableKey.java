@@ -107,7 +107,8 @@ public final class TableKey {
                     index.leadingRangeScanColumns().size() < index.parts().size())
             .thenComparingInt(index -> index.parts().size());
 
-    private static final String NO_KEY = "(no unique key)";
+    /** What a checkpoint stores in place of the key's columns if the table has no unique key. */
+    public static final String NO_KEY = "(no unique key)";
 
     private final Dialect dialect;
 

@@ -65,12 +65,27 @@ class PrimarySessionsPostgresIT extends PrimarySessionsContract {
     void transactionCountsBetweenTwoStatementsUntilItIsIdle() throws SQLException {
         awaitCount("one", 0);
         Statement session = openSession();
-        session.execute("begin");
+        session.execute("begin; select txid_current()");
 
         eventually(
                 "a full primary",
                 () -> session.execute("select 1") && node.get(checkPath("one")).status() == 429);
         awaitCount("one", 0);
+    }
+
+    @Test
+    void transactionsThatHaveOnlyReadDoNotCountBetweenTwoStatements() throws SQLException {
+        awaitCount("one", 0);
+        Statement reader = openSession();
+        Statement writer = openSession();
+        reader.execute("begin");
+        writer.execute("begin; select txid_current()");
+
+        eventually(
+                "only the writer in the count",
+                () -> reader.execute("select 1")
+                        && writer.execute("select 1")
+                        && node.get(checkPath("one")).stringField("Message").contains("full: 1 active"));
     }
 
     /**

@@ -6,8 +6,13 @@ import java.sql.SQLException;
 
 /** Counts the sessions of a PostgreSQL primary that are at work, or that wait for a lock. */
 final class PostgresSessionCounter {
-    /** On a machine without a free core, much of the queue is between two statements of a transaction. */
-    private static final String IS_BETWEEN_STATEMENTS = "state_change > clock_timestamp() - interval '250 ms'";
+    /**
+     * On a machine without a free core, much of the queue is between two statements of a transaction. A transaction that
+     * has only read does not count: with psycopg or SQLAlchemy, a worker that has selected its next rows waits for its turn
+     * in such a transaction, and would look like the application's queue.
+     */
+    private static final String IS_BETWEEN_STATEMENTS =
+            "backend_xid is not null and state_change > clock_timestamp() - interval '250 ms'";
 
     /** A queue's consumer polls with {@code pg_sleep}. A session that has written sleeps with its locks, and counts. */
     private static final String IS_SLEEPING = "wait_event = 'PgSleep' and backend_xid is null";

@@ -42,6 +42,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests checks that ask for turns, with a simulated clock. A replica applies writes only when a test says so. */
 class TurnChecksTest {
@@ -407,9 +409,11 @@ class TurnChecksTest {
         assertPlain(askPlainly(ARCHIVER), CheckReason.OK);
     }
 
-    @Test
-    void plainChecksDoNotStopTurnsOfLowPriorityDuringALastingOverload() {
-        serve(new TurnSettings(TurnSettings.Mode.ON, Set.of(), 4));
+    /** The primary has 50 sessions, so they exceed the first capacity, and exactly fill the second one. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 50})
+    void plainChecksDoNotStopTurnsOfLowPriorityDuringALastingOverload(int capacity) {
+        serve(new TurnSettings(TurnSettings.Mode.ON, Set.of(), capacity));
         CheckRequest cleanup =
                 new CheckRequest("cleanup", "mysql", "main1", null, false, true, CheckRequest.CheckOrigin.CLIENT);
         keepPrimaryFull(store, 50);

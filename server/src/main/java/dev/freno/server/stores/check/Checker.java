@@ -7,7 +7,6 @@ import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.Decision;
 import dev.freno.core.check.RetryAfter;
 import dev.freno.core.check.StoreState;
-import dev.freno.core.primary.PrimaryLoad;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Rules;
@@ -257,7 +256,8 @@ public final class Checker {
         return stores.findStore(request.storeType(), request.storeName());
     }
 
-    @Nullable LiveStore findStore(StoreKey key) {
+    @Nullable
+    LiveStore findStore(StoreKey key) {
         return stores.findStore(key);
     }
 
@@ -350,12 +350,11 @@ public final class Checker {
         }
     }
 
-    /** Sessions that stay above the capacity may wait for the lock of a job with low priority, which then needs turns. */
+    /** Sessions that keep the primary full may wait for the lock of a job with low priority, which then needs turns. */
     private static boolean isRefusedByLastingOverload(LiveStore store, CheckVerdict verdict, Moment now) {
-        boolean isFull = verdict instanceof CheckVerdict.MetricsVerdict measured
-                && measured.decisive().isAboutCapacity();
-        PrimaryLoad load = isFull ? store.turns().primaryLoad(now.nanos()) : null;
-        return load != null && load.isOverloaded();
+        return verdict instanceof CheckVerdict.MetricsVerdict measured
+                && measured.decisive().isAboutCapacity()
+                && store.hasPrimaryStayedFull(now.nanos());
     }
 
     /**

@@ -44,6 +44,11 @@ import org.jspecify.annotations.Nullable;
  * published state, and may read or set the flag that blocks low-priority checks.
  */
 public final class LiveStore {
+    /** A primary that only chunks have filled has room again within this time. */
+    private static final long LASTING_FULL_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private static final long NOT_FULL = Long.MAX_VALUE;
+
     private final StoreSpec spec;
     private final List<MetricState> metrics = new ArrayList<>();
     private BiFunction<MetricSpec, InstanceKey, HostStatus> statuses = (metric, host) -> HostStatus.COUNTED;
@@ -62,6 +67,7 @@ public final class LiveStore {
     private volatile Map<String, List<Backlog>> backlogs = Map.of();
     private volatile boolean lacksByteCounts;
     private volatile boolean hasDemandForSessionCounts;
+    private volatile long primaryFullSinceNanos = NOT_FULL;
     private double slowProbeSeconds;
     private final boolean hasForesight;
     private final @Nullable OverloadRecovery recovery;
@@ -175,7 +181,16 @@ public final class LiveStore {
     public void setSessionCount(SessionCount latest) {
         if (!latest.equals(state.sessions())) {
             state = state.withSessions(latest);
+            primaryFullSinceNanos =
+                    latest instanceof SessionCount.Counted count && state.findCapacityRefusal(count.atNanos()) != null
+                            ? Math.min(primaryFullSinceNanos, count.atNanos())
+                            : NOT_FULL;
         }
+    }
+
+    /** Returns whether all counts of the last few seconds have reached the store's capacity. Thread-safe. */
+    boolean hasPrimaryStayedFull(long nowNanos) {
+        return primaryFullSinceNanos <= nowNanos - LASTING_FULL_NANOS;
     }
 
     /** Records that a job's request depends on the capacity, if the store has one. Thread-safe. */

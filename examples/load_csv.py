@@ -2,7 +2,8 @@
 
     python3 load_csv.py [--header=NAME,...] APP STORE COMMAND [ARGUMENT...] <rows.csv
 
-COMMAND runs once for each chunk, which it reads from its standard input and commits. Each row of a chunk ends with LF.
+COMMAND runs once for each chunk, which it reads from its standard input and commits.
+Each row of a chunk ends with LF, or with CRLF if an ARGUMENT asks for that with MySQL's LINES TERMINATED BY.
 The input is quoted as in RFC 4180. With --header, its first row must begin with these names, and is not loaded.
 This script needs the client freno.py, which reads FRENO_URL and FRENO_TOKEN.
 """
@@ -23,6 +24,7 @@ CHUNK_BYTES = 256 * 1024
 SEPARATOR = re.compile(rb"[,;|\t]")
 QUOTED_VALUE = re.compile(rb'(?<![^,;|\t])"[^"]*(?:""[^"]*)*"(?![^,;|\t])')
 QUOTING_ADVICE = 'Enclose the whole value in ", and write each " inside it twice'
+CRLF_CLAUSE = re.compile(r"""TERMINATED\s+BY\s*['"]\\r\\n""", re.IGNORECASE)
 
 
 class Part(NamedTuple):
@@ -80,14 +82,19 @@ def split_names(header: bytes) -> list[bytes]:
     return [name.strip(b'" ').lower() for name in SEPARATOR.split(header)]
 
 
-def join_into_chunks(rows: Iterable[Part]) -> Iterator[Part]:
+def choose_line_end(command: list[str]) -> bytes:
+    """With the wrong line end, LOAD DATA LOCAL would load only the first row of each chunk, and report no error."""
+    return b"\r\n" if any(CRLF_CLAUSE.search(argument) for argument in command) else b"\n"
+
+
+def join_into_chunks(rows: Iterable[Part], line_end: bytes) -> Iterator[Part]:
     """Leaves out empty lines, unless the rows have a single column, where such a line is an empty value."""
     chunk = bytearray()
     has_several_columns = False
     for row in rows:
         has_several_columns = has_several_columns or bool(SEPARATOR.search(QUOTED_VALUE.sub(b"", row.text)))
         if row.text or not has_several_columns:
-            chunk += row.text + b"\n"
+            chunk += row.text + line_end
         if len(chunk) >= CHUNK_BYTES:
             yield Part(bytes(chunk), row.last_line)
             chunk.clear()
@@ -101,7 +108,7 @@ def load_chunks(permission: Permission, header: str, command: list[str]) -> None
         rows = read_rows(sys.stdin.buffer)
         if header:
             skip_header(rows, header)
-        for chunk in join_into_chunks(rows):
+        for chunk in join_into_chunks(rows, choose_line_end(command)):
             with permission.turn():
                 exit_code = subprocess.run(command, input=chunk.text).returncode
                 if exit_code != 0:

@@ -128,6 +128,16 @@ class DocumentedImportsIT {
         assertThat(Files.readString(directory.resolve("chunks"))).isEqualTo("1,a\n2,\"b\r\n\"\n");
     }
 
+    /** Regression: a LOAD DATA that expected the file's CRLF got LF, and loaded one row of each chunk. */
+    @Test
+    void csvScriptEndsEachRowAsLoadDataExpects() throws IOException {
+        Files.writeString(directory.resolve("orders.csv"), "1,a\r\n2,b\r\n");
+
+        runScript("python3 load_csv.py import main1 sh -c cat \"lines terminated by '\\r\\n'\" <orders.csv >chunks");
+
+        assertThat(Files.readString(directory.resolve("chunks"))).isEqualTo("1,a\r\n2,b\r\n");
+    }
+
     /** Regression: such files lost rows without an error. */
     @ParameterizedTest
     @CsvSource(

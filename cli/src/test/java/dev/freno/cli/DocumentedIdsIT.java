@@ -36,16 +36,25 @@ class DocumentedIdsIT {
                         "grant select, delete on orders to job",
                         "grant create on schema public to job");
 
-        runRecipe("\uFEFF\"ID\"\r\n\"1\"\r\n2\r\n2\r\n\r\n", "345");
-        assertThat(runRecipe("1\n2,3\n", "12345")).contains("2,3");
+        runRecipe("\uFEFF\"Order_ID\"\r\n\"1\"\r\n2\r\n2\r\n\r\n", "345");
+        assertThat(runFailingRecipe("1\n2,3\n")).contains("2,3");
         runRecipe("\uFEFF3\n4", "125");
+        runRecipe("id\n", "12345");
 
         lab.primary().execute("create table ids as select 1 as id", "alter table ids owner to job");
-        assertThat(runRecipe("id\n5\n", "12345")).contains("already exists");
+        assertThat(runFailingRecipe("id\n5\n")).contains("already exists");
+    }
+
+    private String runFailingRecipe(String file) throws IOException {
+        return runRecipe(file, "12345", false);
+    }
+
+    private void runRecipe(String file, String remainingIds) throws IOException {
+        runRecipe(file, remainingIds, true);
     }
 
     /** Runs the recipe on the orders 1 to 5, and returns its standard error. */
-    private String runRecipe(String file, String remainingIds) throws IOException {
+    private String runRecipe(String file, String remainingIds, boolean succeeds) throws IOException {
         lab.primary().execute("insert into orders select generate_series(1, 5) on conflict do nothing");
         Path folder = Files.createTempDirectory(directory, "use");
         Files.writeString(folder.resolve("ids.csv"), file);
@@ -63,7 +72,7 @@ class DocumentedIdsIT {
                 new ClientScriptRunner(folder).start("ids", "sh", recipe, List.of("DATABASE_URL=" + url))) {
             assertThat(script.awaitSuccessfulExit(NodeUnderTest.SOON))
                     .as(script::logTail)
-                    .isEqualTo(!remainingIds.equals("12345"));
+                    .isEqualTo(succeeds);
             assertThat(lab.primary().queryText("select string_agg(id::text, '' order by id) from orders"))
                     .isEqualTo(remainingIds);
             return script.logTail();

@@ -40,7 +40,8 @@ final class PrimaryTimeSeries {
         return series.isEmpty();
     }
 
-    @Nullable Double findValue(Kind kind, int step) {
+    @Nullable
+    Double findValue(Kind kind, int step) {
         int[] numbers = series.get(kind);
         return numbers == null || numbers[step] <= 0 ? null : Double.valueOf((numbers[step] - 1) / TENTHS);
     }
@@ -84,7 +85,10 @@ final class PrimaryTimeSeries {
                 .toList();
     }
 
-    /** Adds a stored series, unless its label is not one of the primary's. */
+    /**
+     * Restores a series from the stored history if the label names a {@link Kind}, such as {@code PRIMARY_ACTIVE}. Other
+     * labels, such as those of the apps' waits, are ignored.
+     */
     void decode(String label, int[] numbers) {
         for (Kind kind : Kind.values()) {
             if (kind.name().equals(label)) {

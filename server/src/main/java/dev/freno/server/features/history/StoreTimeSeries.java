@@ -15,8 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time series of one store: its metrics, the values of its hosts, the sessions of its primary, and the checks and
- * waits of its apps. Not thread-safe.
+ * The recorded history of one store (a database cluster), in equal time steps. Each step has metric values such as the
+ * replication lag, for the whole store and for each host. A step also has the number of active sessions on the primary,
+ * how many checks each app sent, and for how long each app waited. Not thread-safe.
  */
 public final class StoreTimeSeries {
     /** The history stores metric values as {@code float}, so larger values are capped at this limit. */
@@ -128,7 +129,8 @@ public final class StoreTimeSeries {
      * Returns the state of the store's worst metric in a time step, or null if the step has no data. Metrics that are
      * only monitored and never refuse writes are ignored.
      */
-    @Nullable MetricCheckResult worstMetricState(int step) {
+    @Nullable
+    MetricCheckResult worstMetricState(int step) {
         return worstMetricState(step, "");
     }
 
@@ -138,7 +140,8 @@ public final class StoreTimeSeries {
      *
      * @param ignoredMetric name of the metric to ignore; empty to ignore none
      */
-    @Nullable MetricCheckResult worstMetricState(int step, String ignoredMetric) {
+    @Nullable
+    MetricCheckResult worstMetricState(int step, String ignoredMetric) {
         MetricCheckResult worst = null;
         for (Map.Entry<String, @Nullable MetricCheckResult[]> metric : metrics.entrySet()) {
             MetricCheckResult found = metric.getValue()[step];

@@ -96,7 +96,10 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
                 turns.primary());
     }
 
-    /** A full primary is normal pacing, but one that stays above its capacity is not. */
+    /**
+     * Returns what the operator should do about a refused check. A refusal by the store's {@code Capacity} usually needs
+     * no action. But if the primary's active sessions stay above the capacity, a lock or a slow query may be the cause.
+     */
     private @Nullable String findRemedy(@Nullable PrimaryStatus primary) {
         if (primary != null
                 && primary.isOverloaded()

@@ -40,8 +40,7 @@ final class PrimaryTimeSeries {
         return series.isEmpty();
     }
 
-    @Nullable
-    Double findValue(Kind kind, int step) {
+    @Nullable Double findValue(Kind kind, int step) {
         int[] numbers = series.get(kind);
         return numbers == null || numbers[step] <= 0 ? null : Double.valueOf((numbers[step] - 1) / TENTHS);
     }

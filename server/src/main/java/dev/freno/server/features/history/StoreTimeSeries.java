@@ -129,8 +129,7 @@ public final class StoreTimeSeries {
      * Returns the state of the store's worst metric in a time step, or null if the step has no data. Metrics that are
      * only monitored and never refuse writes are ignored.
      */
-    @Nullable
-    MetricCheckResult worstMetricState(int step) {
+    @Nullable MetricCheckResult worstMetricState(int step) {
         return worstMetricState(step, "");
     }
 
@@ -140,8 +139,7 @@ public final class StoreTimeSeries {
      *
      * @param ignoredMetric name of the metric to ignore; empty to ignore none
      */
-    @Nullable
-    MetricCheckResult worstMetricState(int step, String ignoredMetric) {
+    @Nullable MetricCheckResult worstMetricState(int step, String ignoredMetric) {
         MetricCheckResult worst = null;
         for (Map.Entry<String, @Nullable MetricCheckResult[]> metric : metrics.entrySet()) {
             MetricCheckResult found = metric.getValue()[step];

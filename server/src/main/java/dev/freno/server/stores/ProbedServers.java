@@ -70,6 +70,9 @@ final class ProbedServers {
     private final boolean needsTopology;
 
     private final Map<InstanceKey, ProbedServer> probedServers = new HashMap<>();
+    /** The servers with a connection failure, so that a replica's probe need not search a thousand servers for them. */
+    private final Set<ProbedServer> disconnected = new HashSet<>();
+
     private final ReplicaLagCalculator positions = new ReplicaLagCalculator();
 
     private Set<InstanceKey> hosts = Set.of();
@@ -423,6 +426,7 @@ final class ProbedServers {
 
     void recordConnection(ProbedServer server, long nowNanos) {
         server.recordConnection(roles().movedAddresses().contains(server.key), nowNanos);
+        disconnected.remove(server);
         var _ = shouldRecomputeTopology(server); // the status probe that follows recomputes the topology
     }
 
@@ -436,6 +440,7 @@ final class ProbedServers {
         server.recordConnectionFailure(
                 mayBeDown ? new Failure(ProbeFailureKind.TIMEOUT, failure.why(), failure.atNanos()) : failure,
                 isStopped);
+        disconnected.add(server);
         if (probedServers.values().stream()
                 .anyMatch(other -> other.connectionFailure() == null && other.isSameServerAs(server))) {
             server.resetAfterAddressChange();
@@ -466,8 +471,8 @@ final class ProbedServers {
         }
         if (state.applied() != null) {
             server.recordAppliedPosition(state.applied(), roleOf(server), nowNanos);
-            probedServers.values().stream()
-                    .filter(other -> other.connectionFailure() != null && other.isStreamingToReplica(state))
+            disconnected.stream()
+                    .filter(other -> other.isStreamingToReplica(state))
                     .forEach(source -> {
                         source.inferPositionFrom(state);
                         var _ = shouldRecomputeTopology(source);
@@ -674,6 +679,7 @@ final class ProbedServers {
             boolean isGone = !wanted.contains(existing.key);
             if (isGone) {
                 existing.loop.close();
+                disconnected.remove(existing);
                 positions.forgetServer(existing.key);
             }
             return isGone;

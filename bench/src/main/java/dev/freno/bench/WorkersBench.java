@@ -49,7 +49,9 @@ final class WorkersBench extends Bench.RepeatedBench {
             paramLabel = "NAME",
             split = ",",
             defaultValue = "plain,foresight,turns",
-            description = "What holds the workers back: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+            description =
+                    "What holds the workers back: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})."
+                            + " capacity (with freno) and max-load (without) limit the primary's active sessions to the number of cores.")
     List<Gate> gates = List.of();
 
     @Option(

@@ -2,7 +2,9 @@ package dev.freno.bench.workers;
 
 import dev.freno.lab.DatabaseServer;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -47,6 +49,14 @@ abstract sealed class BinlogTestbed extends Testbed permits MariaDbTestbed, MySq
         String schema = this instanceof MariaDbTestbed ? "information_schema" : "performance_schema";
         return primary()
                 .queryLong("select variable_value from " + schema + ".global_status where variable_name = 'Questions'");
+    }
+
+    @Override
+    final int countActiveSessions(Statement session) throws SQLException {
+        try (ResultSet row = session.executeQuery("show global status like 'Threads_running'")) {
+            row.next();
+            return row.getInt("Value") - 1;
+        }
     }
 
     @Override

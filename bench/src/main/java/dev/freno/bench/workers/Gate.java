@@ -2,7 +2,7 @@ package dev.freno.bench.workers;
 
 import java.util.Locale;
 
-/** What holds the workers back: the way in which they ask, and whether the store has {@code Foresight}. */
+/** What holds the workers back: the way in which they ask, and the store's {@code Foresight} and {@code Capacity}. */
 public enum Gate {
     PLAIN(Caller.WAITING_CHECKS, false),
     FORESIGHT(Caller.WAITING_CHECKS, true),
@@ -12,7 +12,14 @@ public enum Gate {
     GHOST_FORESIGHT(Caller.GHOST, true),
     TURNS(Caller.WAIT, false),
     BLOCK(Caller.BLOCK, false),
-    NONE(Caller.NONE, false);
+    /** Like {@link #TURNS}, with {@link #SESSION_LIMIT} as the store's {@code Capacity}. */
+    CAPACITY(Caller.WAIT, false),
+    MAX_LOAD(Caller.MAX_LOAD, false),
+    NONE(Caller.NONE, false),
+    NO_JOB(Caller.NO_JOB, false);
+
+    /** The limit for the primary's active sessions: the number of cores, which the manual advises as a first capacity. */
+    static final int SESSION_LIMIT = Runtime.getRuntime().availableProcessors();
 
     /** The way in which a worker asks freno. */
     enum Caller {
@@ -27,7 +34,11 @@ public enum Gate {
         /** Takes a turn and ends it after the write, like a client's block. */
         BLOCK,
         /** Does not ask freno. */
-        NONE
+        NONE,
+        /** Does not ask freno, but waits while the primary is at the session limit, like gh-ost's {@code --max-load}. */
+        MAX_LOAD,
+        /** Never writes, so that the run measures the application alone. */
+        NO_JOB
     }
 
     final Caller caller;
@@ -36,6 +47,10 @@ public enum Gate {
     Gate(Caller caller, boolean hasForesight) {
         this.caller = caller;
         this.hasForesight = hasForesight;
+    }
+
+    boolean asksFreno() {
+        return this != NONE && this != MAX_LOAD && this != NO_JOB;
     }
 
     boolean takesTurns() {

@@ -134,7 +134,13 @@ public final class IncidentRun {
     private void runChunks(Statement session, SceneNodes nodes) throws SQLException {
         clock.sleepUntil(0);
         try (WorkerClient client = new WorkerClient(
-                nodes.addressesFor(0), nodes.checkPath("backfill"), gate, Job.Habit.USUAL, clock, new RunCounters())) {
+                nodes.addressesFor(0),
+                nodes.checkPath("backfill"),
+                gate,
+                Job.Habit.USUAL,
+                clock,
+                new RunCounters(),
+                () -> testbed.countActiveSessions(session))) {
             while (client.awaitPermission()) {
                 double begin = clock.now();
                 useDisk(session, CHUNK_DISK_SECONDS);

@@ -7,7 +7,9 @@ import dev.freno.lab.PostgresServer;
 import dev.freno.lab.TestClusterConfig;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Optional;
 
 /** A PostgreSQL primary, alone or with a slow standby. */
@@ -73,6 +75,16 @@ final class PostgresTestbed extends Testbed {
     @Override
     long countStatements() {
         return primary().queryLong("select sum(xact_commit + xact_rollback) from pg_stat_database");
+    }
+
+    /** Like freno, also counts a session between two statements of a transaction, where it often waits for a core. */
+    @Override
+    int countActiveSessions(Statement session) throws SQLException {
+        try (ResultSet row = session.executeQuery(
+                "select count(*) from pg_stat_activity where backend_type = 'client backend' and state <> 'idle'")) {
+            row.next();
+            return row.getInt(1) - 1;
+        }
     }
 
     /** Gives the standby a slot, because a checkpoint would remove WAL that still waits for the limited link. */

@@ -60,6 +60,9 @@ public final class SceneNodes implements AutoCloseable {
                         .formatted(
                                 testbed.frenoAccount().name(), testbed.primary().address()),
                 "--max-lag=" + Math.round(THRESHOLD_SECONDS * 1_000) + "ms");
+        if (gate == Gate.CAPACITY) {
+            options = ChildProcess.appendArguments(options, "--capacity=" + Gate.SESSION_LIMIT);
+        }
         return gate.hasForesight ? options : ChildProcess.appendArguments(options, "--no-foresight");
     }
 
@@ -69,6 +72,9 @@ public final class SceneNodes implements AutoCloseable {
             keys += "\"MetricQuery\": \"replication-lag\", ";
         } else if (gate.hasForesight) {
             keys += "\"Foresight\": true, ";
+        }
+        if (gate == Gate.CAPACITY) {
+            keys += "\"Capacity\": " + Gate.SESSION_LIMIT + ", ";
         }
         List<String> namedApps = scene.appsWith(Job.Habit.POLLS_AS_NAMED_APP);
         if (gate.takesTurns() && !namedApps.isEmpty()) {

@@ -47,12 +47,15 @@ public final class SceneReport {
                                 "%.2f",
                                 median(gate, RunResult::appliedWork) / median(Gate.PLAIN, RunResult::appliedWork)),
                         formatWithRange("%.1f", gate, RunResult::applicationP95Millis),
-                        formatNotes(gate))
+                        gate == Gate.NO_JOB ? "" : formatNotes(gate))
                 .collect(Collectors.joining(" | ", "| ", " |"));
     }
 
     private String formatNotes(Gate gate) {
         StringJoiner notes = new StringJoiner(", ");
+        if (gate == Gate.CAPACITY || gate == Gate.MAX_LOAD) {
+            notes.add("limit of " + Gate.SESSION_LIMIT + " sessions");
+        }
         if (scene.servers().hasLimitedLink()) {
             notes.add(format("%.0f rows/s", median(gate, run -> run.appliedWork() / run.seconds())));
         }

@@ -98,9 +98,13 @@ public final class Scenes {
             scene("postgresql-primary-0").on(POSTGRESQL_ALONE),
             scene("postgresql-primary-1", job("one", 1, NEXT_1000_ROWS)).on(POSTGRESQL_ALONE),
             scene("postgresql-primary-16", job("many", 16, NEXT_1000_ROWS)).on(POSTGRESQL_ALONE),
+            scene("postgresql-primary-8-apps", jobsWithOneWorker(8, NEXT_1000_ROWS))
+                    .on(POSTGRESQL_ALONE),
             scene("mariadb-primary-0").on(MARIADB_ALONE),
             scene("mariadb-primary-1", job("one", 1, NEXT_1000_ROWS)).on(MARIADB_ALONE),
-            scene("mariadb-primary-16", job("many", 16, NEXT_1000_ROWS)).on(MARIADB_ALONE));
+            scene("mariadb-primary-16", job("many", 16, NEXT_1000_ROWS)).on(MARIADB_ALONE),
+            scene("mariadb-primary-8-apps", jobsWithOneWorker(8, NEXT_1000_ROWS))
+                    .on(MARIADB_ALONE));
 
     private Scenes() {}
 

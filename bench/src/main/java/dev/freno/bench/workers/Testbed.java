@@ -46,6 +46,9 @@ public abstract sealed class Testbed implements AutoCloseable permits BinlogTest
     /** Returns how many statements the primary has run since its start. */
     abstract long countStatements();
 
+    /** Returns how many sessions are active on the server, apart from the given session. */
+    abstract int countActiveSessions(Statement session) throws SQLException;
+
     /** Points the replica at a proxy for the primary. Called before the first write. */
     abstract void replicateFrom(int port);
 

@@ -41,7 +41,13 @@ final class Worker implements AutoCloseable {
         double turningPoint = clock.secondsAtShare(Scene.TURNING_POINT);
         try (Statement statement = connection.createStatement();
                 WorkerClient client = new WorkerClient(
-                        nodes.addressesFor(number), nodes.checkPath(job.app()), gate, job.habit(), clock, counters)) {
+                        nodes.addressesFor(number),
+                        nodes.checkPath(job.app()),
+                        gate,
+                        job.habit(),
+                        clock,
+                        counters,
+                        () -> testbed.countActiveSessions(statement))) {
             if (job.chunk() instanceof Chunk.Sleep) {
                 statement.execute("set binlog_format = statement");
             }

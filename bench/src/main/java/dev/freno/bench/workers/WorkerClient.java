@@ -6,6 +6,7 @@ import dev.freno.bench.workers.Gate.Caller;
 import dev.freno.bench.workers.Job.Habit;
 import dev.freno.server.net.JsonFields;
 import java.net.InetSocketAddress;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Asks freno for one worker, with the timing of the Python client, the original's Ruby gem or gh-ost. The benchmark has
@@ -34,12 +36,16 @@ final class WorkerClient implements AutoCloseable {
     /** If one pass of a loop takes this long, the worker ends an expired turn at once, as the real clients do. */
     private static final double LONG_BLOCK_SECONDS = 0.2;
 
+    /** Shorter than gh-ost's pause, so that the fixed limit does not lose speed by leaving the primary idle. */
+    private static final double MAX_LOAD_PAUSE_SECONDS = 0.1;
+
     private final List<SimpleHttpClient> nodes = new ArrayList<>();
     private final String checkPath;
     private final Gate gate;
     private final Habit habit;
     private final RunClock clock;
     private final RunCounters counters;
+    private final SessionCounter primary;
     private final Optional<GhostThrottler> ghost;
     private UUID workerId = UUID.randomUUID();
     private double permittedUntil;
@@ -47,18 +53,25 @@ final class WorkerClient implements AutoCloseable {
     private boolean isLoop;
     private int errors;
 
+    /** Counts the primary's active sessions on the worker's own connection. */
+    interface SessionCounter {
+        int countActiveSessions() throws SQLException;
+    }
+
     WorkerClient(
             List<InetSocketAddress> addresses,
             String checkPath,
             Gate gate,
             Habit habit,
             RunClock clock,
-            RunCounters counters) {
+            RunCounters counters,
+            SessionCounter primary) {
         this.checkPath = checkPath;
         this.gate = gate;
         this.habit = habit;
         this.clock = clock;
         this.counters = counters;
+        this.primary = primary;
         addresses.forEach(address ->
                 nodes.add(new SimpleHttpClient(address, caller() == Caller.GEM ? GEM_ANSWER_LIMIT : ANSWER_LIMIT)));
         ghost = caller() == Caller.GHOST
@@ -67,23 +80,31 @@ final class WorkerClient implements AutoCloseable {
     }
 
     private Caller caller() {
-        if (gate == Gate.NONE || habit == Habit.NEVER_ASKS) {
+        if (habit == Habit.NEVER_ASKS) {
             return Caller.NONE;
         }
-        return habit == Habit.POLLS || habit == Habit.RESTS || habit == Habit.POLLS_AS_NAMED_APP
-                ? Caller.GEM
-                : gate.caller;
+        boolean polls = habit == Habit.POLLS || habit == Habit.RESTS || habit == Habit.POLLS_AS_NAMED_APP;
+        return polls && gate.asksFreno() ? Caller.GEM : gate.caller;
     }
 
     /** Returns true when the worker may write, or false when the run has ended. */
-    boolean awaitPermission() {
+    boolean awaitPermission() throws SQLException {
         switch (caller()) {
             case NONE -> {}
+            case NO_JOB -> clock.sleepUntil(clock.secondsAtShare(1));
+            case MAX_LOAD -> sleepWhilePrimaryIsFull();
             case GEM -> pollLikeGem();
             case GHOST -> ghost.orElseThrow().sleepWhileThrottled();
             case WAITING_CHECKS, WAIT, BLOCK -> askLikeClient();
         }
         return clock.isRunning();
+    }
+
+    private void sleepWhilePrimaryIsFull() throws SQLException {
+        while (clock.isRunning() && primary.countActiveSessions() >= Gate.SESSION_LIMIT) {
+            // With equal pauses, the workers would count at the same moment, and then all start a chunk.
+            clock.sleep(MAX_LOAD_PAUSE_SECONDS * ThreadLocalRandom.current().nextDouble(0.5, 1.5));
+        }
     }
 
     private void askLikeClient() {

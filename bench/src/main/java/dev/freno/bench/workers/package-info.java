@@ -44,7 +44,16 @@
  *   <li>{@code postgresql-rows-8}: real rows, and a standby whose replay runs for a tenth of the time.
  *   <li>{@code postgresql-primary-N}, {@code mariadb-primary-N}: an application and 0, 1 or 16 workers on a primary
  *       without replicas. A chunk has 1,000 real rows.
+ *   <li>{@code postgresql-primary-8-apps}, {@code mariadb-primary-8-apps}: the same with eight apps of one worker each.
  * </ul>
+ *
+ * <h2>Gates that protect the primary</h2>
+ *
+ * <p>In the scenes {@code …-primary-…}, the application starts 1,000 transactions a second, whether or not earlier ones
+ * have ended. {@code --gate no-job,none,max-load,turns,capacity} compares its latency alone, beside unthrottled workers,
+ * with a fixed limit, and with freno's turns without and with a {@code Capacity}. The limit and the capacity are both the
+ * number of cores. With {@code max-load} on two cores, a worker reads {@code Threads_running} or {@code pg_stat_activity}
+ * before each chunk, and again about every 100 ms while two or more other sessions are active.
  *
  * <p>{@code IncidentRun} uses the same servers and clients for {@code freno bench users --incident}.
  */

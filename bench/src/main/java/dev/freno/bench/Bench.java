@@ -68,12 +68,12 @@ public abstract class Bench implements Callable<Integer> {
         requireValidOption(value >= least, option + " must be " + least + " or more, not " + value);
     }
 
-    /** Throws a usage error unless each value of {@code --server} is mariadb, postgresql or mysql. */
-    final void validateServerOption(List<String> servers) {
+    /** Throws a usage error unless each value of {@code --server} is one of the known names. */
+    final void validateServerOption(List<String> servers, List<String> knownNames) {
         for (String server : servers) {
             requireValidOption(
-                    List.of("mariadb", "postgresql", "mysql").contains(server),
-                    "--server: '" + server + "' is none of mariadb, postgresql and mysql");
+                    knownNames.contains(server),
+                    "--server: '" + server + "' is none of " + String.join(", ", knownNames));
         }
     }
 

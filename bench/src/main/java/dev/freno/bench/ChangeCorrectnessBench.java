@@ -75,7 +75,7 @@ final class ChangeCorrectnessBench extends Bench {
     @Override
     void validateOptions() {
         requireOptionAtLeast(1, "--jobs", jobs);
-        validateServerOption(servers);
+        validateServerOption(servers, List.of("mariadb", "postgresql", "mysql"));
         for (String kind : kinds) {
             requireValidOption(
                     GENERATED_KINDS.contains(kind) || kind.equals(SYNTAX) || kind.equals(FUNCTIONS),

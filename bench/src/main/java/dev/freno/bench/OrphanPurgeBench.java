@@ -46,7 +46,7 @@ final class OrphanPurgeBench extends Bench {
             requireOptionAtLeast(LEAST_ORPHANS, "--rows", orphans);
             requireValidOption(orphans <= MOST_ORPHANS, "--rows must be " + MOST_ORPHANS + " or less, not " + orphans);
         }
-        validateServerOption(runner.servers);
+        validateServerOption(runner.servers, PurgeBenchServer.NAMES);
     }
 
     @Override

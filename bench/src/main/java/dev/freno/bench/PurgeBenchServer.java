@@ -23,6 +23,7 @@ import java.util.LongSummaryStatistics;
  * by an indexed date. The account {@code job} has all privileges and no password.
  */
 abstract sealed class PurgeBenchServer implements AutoCloseable {
+    static final List<String> NAMES = List.of("mariadb", "postgresql", "mysql", "postgresql-standby");
     static final String USER = "job";
     static final String DATABASE = "bulk";
 
@@ -47,7 +48,7 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     /**
      * Starts a database server with enough cache memory for a table with the given number of rows.
      *
-     * @param server {@code mariadb}, {@code mysql} or {@code postgresql}
+     * @param server one of {@link #NAMES}
      * @param mySqlRoot the directory in which MySQL is installed
      */
     static PurgeBenchServer start(String server, Path mySqlRoot, int rows) throws SQLException {
@@ -55,7 +56,8 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         return switch (server) {
             case "mariadb" -> startMariaDb(megabytes);
             case "mysql" -> startMySql(mySqlRoot, megabytes);
-            default -> startPostgreSql(megabytes);
+            case "postgresql-standby" -> startPostgreSql(megabytes, 1);
+            default -> startPostgreSql(megabytes, 0);
         };
     }
 
@@ -75,8 +77,8 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         return new MySqlPurgeServer("MySQL", server, server);
     }
 
-    private static PurgeBenchServer startPostgreSql(int megabytes) throws SQLException {
-        PostgresCluster cluster = PostgresCluster.start(TestClusterConfig.ofReplicas(0)
+    private static PurgeBenchServer startPostgreSql(int megabytes, int standbys) throws SQLException {
+        PostgresCluster cluster = PostgresCluster.start(TestClusterConfig.ofReplicas(standbys)
                 .withSetting("shared_buffers", megabytes + "MB")
                 .withSetting("max_wal_size", "8GB")
                 // Turn off full-page writes, so that the WAL grows evenly with each deleted row and can measure a
@@ -355,8 +357,14 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     }
 
     private static final class PostgresPurgeServer extends PurgeBenchServer {
+        private final PostgresCluster cluster;
+
         PostgresPurgeServer(PostgresCluster cluster) {
-            super("PostgreSQL", cluster.primary(), cluster);
+            super(
+                    cluster.replicas().isEmpty() ? "PostgreSQL" : "PostgreSQL with a standby",
+                    cluster.primary(),
+                    cluster);
+            this.cluster = cluster;
         }
 
         @Override
@@ -381,7 +389,9 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
 
         @Override
         void vacuumOrAwaitInnoDbPurge() throws SQLException {
-            execute("vacuum analyze orders", "checkpoint");
+            execute("vacuum analyze orders");
+            // This also waits for a standby, so that the next purge begins without lag.
+            cluster.checkpoint();
         }
 
         /**

@@ -14,7 +14,8 @@ final class PurgeRunner {
             paramLabel = "NAME",
             split = ",",
             defaultValue = "mariadb,postgresql",
-            description = "On which servers: mariadb, postgresql, mysql (default: ${DEFAULT-VALUE}).")
+            description = "On which servers: mariadb, postgresql, mysql, or postgresql-standby, which has a healthy"
+                    + " streaming standby (default: ${DEFAULT-VALUE}).")
     List<String> servers = List.of();
 
     @Option(

@@ -68,7 +68,8 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
     boolean isScattered;
 
     /**
-     * How many times each purge tool is run on an empty table to measure its startup time. The shortest time is used.
+     * How many times each purge tool is run on an empty table to measure its startup time. These runs are divided
+     * among the rounds. Each round has at least one run, and uses its shortest time.
      */
     int startupRuns = 3;
 
@@ -107,7 +108,7 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
         requireOptionAtLeast(1, "--nightly", nightly);
         sizes.forEach(rows -> requireValidOption(
                 rows >= 4 * nightly, "--rows must be at least four times --nightly, and " + rows + " is less"));
-        validateServerOption(runner.servers);
+        validateServerOption(runner.servers, PurgeBenchServer.NAMES);
     }
 
     @Override
@@ -239,7 +240,7 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
             PurgeBenchServer server, String name, PurgeTool tool, String condition, boolean isWatched)
             throws SQLException {
         String matching = "select count(*) from orders where " + condition;
-        double start = IntStream.range(0, startupRuns)
+        double start = IntStream.range(0, Math.ceilDiv(startupRuns, rounds))
                 .mapToDouble(_ -> measurePurgeSeconds(name, tool, "no_orders", condition))
                 .min()
                 .orElseThrow();

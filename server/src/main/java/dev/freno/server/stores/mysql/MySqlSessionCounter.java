@@ -34,13 +34,18 @@ final class MySqlSessionCounter {
               and id <> connection_id() and ((%s) or (%s) or (%s)) is not true
             """.formatted(IS_SLEEPING, IS_PARKED, IS_PROBE);
 
-    /** Fails without {@code PROCESS}, whereas the process list would silently omit the sessions of other accounts. */
-    private static final String NEEDS_PROCESS_PRIVILEGE = "select count(*) from information_schema.innodb_cmp";
+    /**
+     * Fails without {@code PROCESS}, whereas the process list would silently omit the sessions of other accounts. Returns 0
+     * if the server would write each read of the process list to its slow query log.
+     */
+    private static final String MAY_USE_PROCESS_LIST = """
+            select count(*) from information_schema.innodb_cmp
+            where not (@@global.slow_query_log and @@global.log_queries_not_using_indexes)""";
 
     private static final String THREADS_RUNNING = "show global status like 'Threads_running'";
 
     private final MySqlConnection connection;
-    private @Nullable Boolean seesAllSessions;
+    private @Nullable Boolean usesProcessList;
     private @Nullable Integer permanentThreads;
 
     MySqlSessionCounter(MySqlConnection connection) {
@@ -48,22 +53,22 @@ final class MySqlSessionCounter {
     }
 
     SessionResult countSessions() throws SQLException {
-        if (seesAllSessions == null) {
-            seesAllSessions = hasProcessPrivilege();
+        if (usesProcessList == null) {
+            usesProcessList = mayUseProcessList();
         }
-        String count = connection.queryValue(seesAllSessions ? PROCESS_LIST : THREADS_RUNNING);
+        String count = connection.queryValue(usesProcessList ? PROCESS_LIST : THREADS_RUNNING);
         if (!count.matches("\\d{1,9}")) {
             return new UncountedSessions("the answer is not a number");
         }
-        return seesAllSessions
+        return usesProcessList
                 ? new ActiveSessions(Integer.parseInt(count), false)
                 : new ActiveSessions(Math.max(0, Integer.parseInt(count) - countPermanentThreads()), true);
     }
 
-    private boolean hasProcessPrivilege() throws SQLException {
+    private boolean mayUseProcessList() throws SQLException {
         try {
             // The table has a row for each size of compressed pages.
-            return connection.queryValue(NEEDS_PROCESS_PRIVILEGE).matches("[1-9]\\d*");
+            return connection.queryValue(MAY_USE_PROCESS_LIST).matches("[1-9]\\d*");
         } catch (SQLException rejected) {
             if (connection.isClosed() || MySqlFailure.of(rejected).kind() == ProbeFailureKind.TIMEOUT) {
                 throw rejected;

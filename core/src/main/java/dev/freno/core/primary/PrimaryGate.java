@@ -86,7 +86,9 @@ public final class PrimaryGate {
         if (elapsed > RoomGuess.UNCOUNTED_SECONDS) {
             forgetCounts(); // the store was dormant, or another node has led
         }
-        if (capacity == 0 || sessions <= capacity || !isCounted(now)) {
+        // Jobs fill the capacity by design. But if the application alone fills it, the jobs stand still.
+        boolean isWithinCapacity = sessions <= capacity && sessions - count.chunks() < capacity;
+        if (capacity == 0 || isWithinCapacity || !isCounted(now)) {
             withinCapacityAt = now;
         }
         countedAt = now;

@@ -302,6 +302,19 @@ class TurnLedgerTest {
     }
 
     @Test
+    void applicationThatExactlyFillsTheCapacityIsAnOverload() {
+        // An exhausted pool of the capacity's size held all jobs, without an event or an alert.
+        ledger.primary().setCapacity(8);
+        for (int second = 0; second <= 40; second++) {
+            ledger.recordActiveSessions(8, 0, 0, second);
+        }
+        assertThat(ledger.primary().load(40).isOverloaded()).isTrue();
+
+        ledger.recordActiveSessions(8, 3, 0, 41);
+        assertThat(ledger.primary().load(41).isOverloaded()).isFalse();
+    }
+
+    @Test
     void overloadedPrimaryLeavesAllAppsATenthOfOneWorker() {
         // Each app kept one turn, so eight apps overloaded the primary.
         ledger.requestRoom(app, 0);

@@ -20,7 +20,7 @@ public final class ChunkTrial {
     /** The chunks in a sample, for each turn that runs at once. More would keep a harmless job at the floor for long. */
     private static final int CHUNKS_PER_TURN = 5;
 
-    /** Outside of trials, one turn in this many seconds is timed, which costs its worker one more request. */
+    /** Outside of trials, an app times one chunk in this many seconds. A timed turn cannot be reused, which costs a request. */
     private static final double TIMING_INTERVAL = 1;
 
     private final boolean pacesItself;
@@ -78,15 +78,14 @@ public final class ChunkTrial {
      * Returns whether the turn is to be timed.
      *
      * @param running the app's turns, including the new one
-     * @param isCountHigh whether the latest count shows the surge. A chunk that starts after the queue has drained is
-     *     always quick, and proves nothing
+     * @param meetsSurge false if the queue has just drained. A chunk is always quick then, and proves nothing
      */
-    boolean recordStart(int running, boolean isCountHigh, double now) {
+    boolean recordStart(int running, boolean meetsSurge, double now) {
         if (isSurging && running > mostRunning) {
             startSample(now);
             mostRunning = running;
         }
-        if (isSurging && allowedTurns == 0 && !isCountHigh) {
+        if (isSurging && allowedTurns == 0 && !meetsSurge) {
             return false;
         }
         boolean isTimed =
@@ -108,26 +107,28 @@ public final class ChunkTrial {
         } else if (sample.size() >= CHUNKS_PER_TURN * Math.min(mostRunning, GROWTH)
                 && now - sampleSince > TIMING_INTERVAL) {
             if (allowedTurns <= 1) {
-                judgeSingleTurn(now);
+                judgeSingleTurn(surge, now);
             } else {
                 judgeSeveralTurns(now);
             }
             startSample(now);
         } else if (provenTurns == 0 && allowedTurns <= 1) {
-            allowedTurns = isAsQuickAsBefore() ? 1 : 0; // completes a promising sample without the floor's rests
+            allowedTurns = allowsOneTurn(surge) ? 1 : 0; // completes a promising sample without the floor's rests
         }
     }
 
-    /** The few chunks from before the surge have changed other rows, so the tolerance applies twice. */
-    private boolean isAsQuickAsBefore() {
-        return before.size() > 0 && !isSlowerThan(TOLERATED_SLOWDOWN * before.mean() + before.standardError());
+    private boolean allowsOneTurn(Surge surge) {
+        if (before.size() == 0) {
+            return surge.isLikeBackgroundWork(); // the job has started during the surge
+        }
+        // The few chunks from before the surge have changed other rows, so the tolerance applies twice.
+        return !isSlowerThan(TOLERATED_SLOWDOWN * before.mean() + before.standardError());
     }
 
-    private void judgeSingleTurn(double now) {
+    private void judgeSingleTurn(Surge surge, double now) {
         singleChunkTime = sample.mean() + sample.standardError();
-        boolean isQuick = isAsQuickAsBefore();
-        provenTurns = isQuick ? 1 : 0;
-        boolean mayTry = hasSeveralWorkers && now >= restUntil && (isQuick || before.size() == 0);
+        provenTurns = allowsOneTurn(surge) ? 1 : 0;
+        boolean mayTry = hasSeveralWorkers && now >= restUntil && (provenTurns > 0 || before.size() == 0);
         allowedTurns = mayTry ? GROWTH : provenTurns;
     }
 

@@ -146,7 +146,7 @@ final class MeasuringPause {
         }
         // A surge that returns after its queue has drained is not the jobs'. A new surge may be a stall.
         if ((hasBegunInSurge && counts.mean() <= usual.severeLevel()) || surge.allowsLearning()) {
-            usual.recordPause(counts);
+            usual.recordPause(counts, surge.hasBecomeUsual());
         }
         return Phase.NONE;
     }

@@ -69,7 +69,8 @@ final class RoomGuess {
         startsSinceCount++;
         wasHeldSinceLastStart = false;
         pause.recordStart();
-        return trial.recordStart(runningOfApp, surge.isLatestCountHigh() || surge.seconds() == 0, now);
+        boolean meetsSurge = surge.isLatestCountHigh() || surge.seconds() == 0 || surge.isLikeBackgroundWork();
+        return trial.recordStart(runningOfApp, meetsSurge, now);
     }
 
     void recordChunkTime(ChunkTrial trial, double startedAt, double now) {

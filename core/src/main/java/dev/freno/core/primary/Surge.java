@@ -14,7 +14,7 @@ final class Surge {
      */
     private static final double INDEPENDENT_SCATTER = 1.6;
 
-    /** A busier application becomes usual after this many seconds, which outlast a burst of requests and its queue. */
+    /** A busier application or a backup becomes usual after this many seconds, which outlast a burst and its queue. */
     private static final double BUSIER_SECONDS = 90;
 
     /** Steady sessions may be an exhausted pool, so they become usual only when most incidents would be over. */
@@ -30,6 +30,8 @@ final class Surge {
     private boolean isOn;
     private double seconds;
     private double gapSeconds;
+    /** The variance of the sessions before the surge; 0 if the application had too few sessions to vary reliably. */
+    private double varianceBefore;
     /** The counts without chunks since the queue has last drained, and the steps that led to them. */
     private Sample counts = Sample.EMPTY;
 
@@ -40,6 +42,9 @@ final class Surge {
     }
 
     void recordCount(int applicationSessions, boolean hasChunks, double elapsed) {
+        if (seconds == 0) {
+            varianceBefore = usual.mean() < 1 ? 0 : usual.variance();
+        }
         if (seconds == 0 || (!hasChunks && applicationSessions <= usual.mean())) {
             counts = Sample.EMPTY;
             steps = Sample.EMPTY;
@@ -68,12 +73,32 @@ final class Surge {
 
     /** Returns whether the application's requests queue at present. */
     boolean hasQueue() {
-        return isOn && (isOnlyBusier() ? latest > UsualSessions.queueLevelAbove(counts.mean()) : isLatestCountHigh());
+        if (isOnlyBusier()) {
+            return isOn && latest > UsualSessions.queueLevelAbove(counts.mean());
+        }
+        return isOn && (isLatestCountHigh() || needsRest());
     }
 
     /** Returns whether the sessions are too many for a few reports, and so matter to people even if no chunk waits. */
     boolean isSevere() {
         return recent > usual.severeLevel();
+    }
+
+    /**
+     * Returns whether the surge looks like a parallel backup: it is small, it has outlasted a rest of the jobs, and the
+     * application's sessions still vary, which those of an exhausted pool hardly do.
+     */
+    boolean isLikeBackgroundWork() {
+        return hasOutlastedRest() && !isSevere() && steps.variance() >= varianceBefore;
+    }
+
+    /** Turns that start as soon as the queue is short can keep it from draining, so they rest during a second sample. */
+    private boolean needsRest() {
+        return counts.size() >= Sample.SUFFICIENT_COUNTS && !hasOutlastedRest();
+    }
+
+    private boolean hasOutlastedRest() {
+        return counts.size() >= 2 * Sample.SUFFICIENT_COUNTS;
     }
 
     boolean isLatestCountHigh() {
@@ -86,7 +111,7 @@ final class Surge {
     }
 
     boolean hasBecomeUsual() {
-        return seconds > (isOnlyBusier() ? BUSIER_SECONDS : STEADY_SECONDS);
+        return seconds > (isOnlyBusier() || isLikeBackgroundWork() ? BUSIER_SECONDS : STEADY_SECONDS);
     }
 
     /** Returns for how long the sessions have been far above the usual number; 0 if they are not. */

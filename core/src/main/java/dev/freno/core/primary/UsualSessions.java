@@ -17,7 +17,7 @@ final class UsualSessions {
     /** The time constant of the mean while no job runs, in seconds. An overload must build up more slowly to go unseen. */
     static final double MEMORY = 300;
 
-    /** The least weight of a pause, whose second of counts is too short to replace the mean without need. */
+    /** A pause moves the mean by at least this share of the difference. Its one second of counts may be untypical. */
     private static final double MIN_WEIGHT_OF_PAUSE = 0.25;
 
     /** A node accepts its first counts as they are, because a single one may fall into a lull. */
@@ -32,15 +32,21 @@ final class UsualSessions {
         // A high count may be the first of a stall.
         double sessions = isKnown() ? Math.min(count, queueLevel()) : count;
         countsSoFar++;
-        double weight = Math.max(1.0 / countsSoFar, elapsed / MEMORY);
+        // The first counts of a busy application may have been cut off at too low a level, so later counts weigh more.
+        double weightOnNewNode = hasApplication() ? 2.0 / (countsSoFar + 1) : 1.0 / countsSoFar;
+        double weight = Math.max(weightOnNewNode, elapsed / MEMORY);
         double deviation = sessions - mean;
         mean += weight * deviation;
         variance += Math.max(weight, 1.0 / Sample.SUFFICIENT_COUNTS) * (deviation * (sessions - mean) - variance);
     }
 
-    /** Moves the mean towards that of a pause: the further, the less their difference can be chance. */
-    void recordPause(Sample counts) {
-        boolean isNewLevel = counts.mean() > severeLevel();
+    /**
+     * Moves the mean towards that of a pause: the further, the less their difference can be chance.
+     *
+     * @param hasLasted whether the pause has counted a surge that has become usual
+     */
+    void recordPause(Sample counts, boolean hasLasted) {
+        boolean isNewLevel = hasLasted || counts.mean() > severeLevel();
         if (!isNewLevel
                 && counts.mean() > Math.max(tolerated(), FEW_SESSIONS)
                 && counts.variance() < MIN_WEIGHT_OF_PAUSE * variance) {
@@ -50,7 +56,9 @@ final class UsualSessions {
         countsSoFar += counts.size();
         double weight = isNewLevel ? 1 : Math.max(MIN_WEIGHT_OF_PAUSE, (double) counts.size() / countsSoFar);
         if (shift != 0) {
-            weight = Math.max(weight, shift * shift / (shift * shift + Math.max(variance, counts.variance())));
+            // A pause begins in a lull, so a mean that is too low is more often chance than one that is too high.
+            double varianceOfShift = (shift > 0 ? MIN_WEIGHT_OF_PAUSE : 1) * Math.max(variance, counts.variance());
+            weight = Math.max(weight, shift * shift / (shift * shift + varianceOfShift));
         }
         mean += weight * shift;
         variance += weight * (counts.variance() - variance);

@@ -159,7 +159,7 @@ public final class TurnLedger {
         }
         boolean wasPresumedGone = app.timeout.presumesExitedWorkers();
         if (app.timeout.meanRunTime() == 0) {
-            silentChunks.forget(); // the app's workers do return, so their turns show their chunks
+            silentChunks.forget(); // the app's first ended turn proves that its workers do not exit after each chunk
         }
         app.recordEnd(turn, isReported, now);
         if (wasPresumedGone) {

@@ -3,6 +3,7 @@ package dev.freno.core.turn;
 import dev.freno.core.turn.SimulatedApp.Gate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,8 @@ class BottleneckSimulationTest {
         int apps = 1;
         int connections = Integer.MAX_VALUE;
         int reports;
+        double reportsFrom = 5;
+        double nodeStart = -15;
         double chunk = 0.15;
         double seconds = 60;
         Gate gate = Gate.BLOCK;
@@ -57,8 +60,15 @@ class BottleneckSimulationTest {
                 }
                 case "small-pool" -> pool = 4;
                 case "idle-before" -> idleUntil = -4;
+                case "idle-at-first" -> idleUntil = -12;
                 case "stall" -> stalls = true;
                 case "reports" -> reports = 6;
+                case "backup" -> {
+                    reports = 4;
+                    reportsFrom = -20;
+                    nodeStart = -120;
+                }
+                case "five-minutes" -> seconds = 300;
                 case "for-long" -> seconds = 900;
                 case "half-load" -> setServer(4, 16, 0.5, 0.5);
                 case "rising" -> setServer(4, 16, 0.1, 0.6);
@@ -80,7 +90,7 @@ class BottleneckSimulationTest {
         }
 
         void addTo(SimulatedStore store) {
-            store.time.now = -15;
+            store.time.now = nodeStart;
             store.seconds = seconds;
             store.measureWorkFrom = seconds / 2;
             store.slowness = _ -> 0;
@@ -112,7 +122,8 @@ class BottleneckSimulationTest {
                             / REQUEST_TIME;
             IntStream.range(0, stalls ? lanes : 0).forEach(_ -> primary.stall(10, 16, 6));
             IntStream.range(0, reports)
-                    .forEach(_ -> time.after(time.random.nextDouble(5, 7) - time.now, primary::startReports));
+                    .forEach(
+                            _ -> time.after(reportsFrom + time.random.nextDouble(2) - time.now, primary::startReports));
             return primary;
         }
 
@@ -201,6 +212,27 @@ class BottleneckSimulationTest {
             calm reports six-apps,                0.5
             """)
     void primaryWithRoomSlowsJobsLittleWithoutACapacity(String scene, double minShare) {
+        assertScene(scene, false, 0.1, minShare);
+    }
+
+    @Test
+    void newNodeCorrectsItsLowFirstCounts() {
+        // The usual sessions stayed a sixth too low, and one job in ten fell to a single worker on a primary with room.
+        Scene scene = new Scene("large idle-at-first");
+        SceneRuns.of(scene::addTo).assertAtLeast("share", run -> run.appliedWork() / scene.spareLaneSeconds(), 0.85);
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            scene,                                 share
+            idle backup one-worker,                0.85
+            idle backup six-apps,                  0.85
+            calm backup one-worker,                0.85
+            calm backup,                           0.85
+            idle backup wait batches five-minutes, 0.7
+            """)
+    void jobThatStartsDuringAParallelBackupKeepsItsSpeed(String scene, double minShare) {
+        // Without chunks from before the surge, the job had at most half of one worker's speed for an hour.
         assertScene(scene, false, 0.1, minShare);
     }
 }

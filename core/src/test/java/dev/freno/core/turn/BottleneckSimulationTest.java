@@ -1,6 +1,7 @@
 package dev.freno.core.turn;
 
 import dev.freno.core.turn.SimulatedApp.Gate;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -134,11 +135,13 @@ class BottleneckSimulationTest {
 
     private static void assertScene(String name, boolean hasCapacity, double maxP95, double minShare) {
         Scene scene = new Scene(name);
-        SceneRuns.ofFewerSeeds(store -> {
-                    scene.addTo(store);
-                    store.ledger.primary().setCapacity(hasCapacity ? scene.lanes : 0);
-                })
-                .assertAtMost("p95", run -> run.primary.waitAt(0.95), maxP95)
+        Consumer<SimulatedStore> setUp = store -> {
+            scene.addTo(store);
+            store.ledger.primary().setCapacity(hasCapacity ? scene.lanes : 0);
+        };
+        // One lane serves few requests, so its p95 scatters widely, and further seeds cost little.
+        SceneRuns runs = scene.lanes == 1 ? SceneRuns.of(setUp) : SceneRuns.ofFewerSeeds(setUp);
+        runs.assertAtMost("p95", run -> run.primary.waitAt(0.95), maxP95)
                 .assertAtLeast("share", run -> run.appliedWork() / scene.spareLaneSeconds(), minShare);
     }
 

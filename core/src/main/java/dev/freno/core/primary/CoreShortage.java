@@ -10,15 +10,22 @@ final class CoreShortage {
     private static final double WAIT_FOR_CORE = 0.002;
 
     private double usualQueryTime = Double.NaN;
-    /** From -1, if all recent counts were quick, to 1, if all were slow. */
-    private double balance = -1;
+    /** 1 if the latest count was slow, and otherwise 0. */
+    private double latestSlowness;
+    /** The share of the recent counts that were slow. */
+    private double slowShare;
+    /** The share of the counts that are slow even without jobs, as on a link with jitter. */
+    private double usualSlowShare;
+
+    private int usualCounts;
 
     void recordCount(double queryTime, boolean hasChunks) {
         if (Double.isNaN(usualQueryTime)) {
             usualQueryTime = queryTime;
         }
         double slowQueryTime = UsualSessions.SURGE_FACTOR * usualQueryTime + WAIT_FOR_CORE;
-        balance += Surge.GAIN * (Math.signum(queryTime - slowQueryTime) - balance);
+        latestSlowness = queryTime > slowQueryTime ? 1 : 0;
+        slowShare += Surge.GAIN * (latestSlowness - slowShare);
         if (!hasChunks) {
             // A slow count weighs less, because the application also uses all cores while its queue drains.
             double gain = queryTime < slowQueryTime ? Surge.GAIN : 1.0 / Sample.SUFFICIENT_COUNTS;
@@ -26,8 +33,14 @@ final class CoreShortage {
         }
     }
 
-    /** Returns whether most recent counts were much slower than those without chunks. */
+    /** Records that neither chunks nor a queue that they have left can have slowed the latest count. */
+    void acceptLatestCountAsUsual() {
+        usualCounts = Math.min(usualCounts + 1, Sample.SUFFICIENT_COUNTS);
+        usualSlowShare += (latestSlowness - usualSlowShare) / usualCounts;
+    }
+
+    /** Returns whether most recent counts were slow, beyond those that are slow without jobs, too. */
     boolean isOn() {
-        return balance > 0;
+        return 2 * (slowShare - usualSlowShare) > 1;
     }
 }

@@ -94,6 +94,9 @@ final class RoomGuess {
         if (!usual.isKnown() || (quietSeconds > MeasuringPause.MAX_DRAIN_SECONDS && mayLearn)) {
             usual.recordCount(applicationSessions, Math.min(1, elapsed));
         }
+        if (quietSeconds > MeasuringPause.MAX_DRAIN_SECONDS) {
+            cores.acceptLatestCountAsUsual();
+        }
         surge.recordCount(applicationSessions, running > 0, elapsed);
         if (!pause.isOn() || surge.isOn()) {
             limit.recordCount(applicationSessions, running, now);

@@ -156,6 +156,18 @@ class OverloadSimulationTest {
                 .assertBetween("chunks at once", run -> run.appliedWork() / run.seconds, minChunks, maxChunks);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.3", "0.5"})
+    void countsThatAreOftenSlowWithoutJobsDoNotLimitTheTurns(double slowShare) {
+        // On a busy node, or a link with jitter, harmless workers ran one at a time.
+        SceneRuns.ofFewerSeeds(store -> {
+                    addJob(store, Gate.WAIT, 16, 0.08);
+                    store.applicationSessions = _ -> 1;
+                    store.countTime = _ -> store.time.random.nextDouble() < slowShare ? 0.02 : 0.001;
+                })
+                .assertAtLeast("chunks at once", run -> run.appliedWork() / run.seconds, 12);
+    }
+
     @Test
     void nodeThatStartsDuringAStallSparesTheApplication() {
         assertRecovery(80, store -> {

@@ -256,8 +256,7 @@ public final class Checker {
         return stores.findStore(request.storeType(), request.storeName());
     }
 
-    @Nullable
-    LiveStore findStore(StoreKey key) {
+    @Nullable LiveStore findStore(StoreKey key) {
         return stores.findStore(key);
     }
 

@@ -6,7 +6,7 @@ package dev.freno.core.primary;
  * @param activeSessions the mean of the latest counts, including the sessions of jobs
  * @param usualSessions the mean of the counts without chunks
  * @param capacity the store's {@code Capacity}; 0 if the store has none
- * @param overloadedSeconds for how long the sessions have stayed above the capacity, or else far above the usual number;
+ * @param overloadedSeconds for how long the sessions have stayed at or above the capacity, or else far above the usual number;
  *     0 if they are not. A queue that drains between chunks is normal pacing, and restarts this time
  * @param heldSeconds for how long guesses about the primary have kept holding workers back; 0 with a capacity
  */

@@ -26,7 +26,8 @@
  * <p>For example, an application usually has 2 active sessions, and six apps start one worker each. The next counts show
  * 14 sessions, of which 8 are the application's. That is more than 5, so no turn starts until a count shows at most 5.
  * The turns then start one by one. If the 8 sessions are new reports instead, the floor lets a few chunks run. Those
- * chunks are as quick as before, so their apps continue.
+ * chunks are as quick as before, so their apps continue. A job that starts during a surge has no earlier chunks. It gets
+ * one turn if the surge is small, and has outlasted a rest of all jobs.
  *
  * <p>The scenes are in {@code BottleneckSimulationTest} and {@code OverloadSimulationTest}.
  */

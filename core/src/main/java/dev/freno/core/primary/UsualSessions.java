@@ -56,8 +56,9 @@ final class UsualSessions {
         countsSoFar += counts.size();
         double weight = isNewLevel ? 1 : Math.max(MIN_WEIGHT_OF_PAUSE, (double) counts.size() / countsSoFar);
         if (shift != 0) {
-            // A pause begins in a lull, so a mean that is too low is more often chance than one that is too high.
-            double varianceOfShift = (shift > 0 ? MIN_WEIGHT_OF_PAUSE : 1) * Math.max(variance, counts.variance());
+            // A pause begins in a lull, so a rise is rarely chance. But sessions that vary little may be a full pool.
+            boolean isBusier = shift > 0 && 2 * counts.variance() > counts.mean();
+            double varianceOfShift = (isBusier ? MIN_WEIGHT_OF_PAUSE : 1) * Math.max(variance, counts.variance());
             weight = Math.max(weight, shift * shift / (shift * shift + varianceOfShift));
         }
         mean += weight * shift;

@@ -58,6 +58,10 @@ final class MeasuringPause {
         return phase != Phase.NONE;
     }
 
+    boolean isChecking() {
+        return phase == Phase.CHECKING;
+    }
+
     /** Begins to measure the usual sessions, unless the last pause was too recent. */
     void requestMeasurement(double now) {
         if (hasJustDrained) {
@@ -102,7 +106,6 @@ final class MeasuringPause {
 
     /** @param quietSeconds for how long no turn has run */
     void recordCount(int sessions, int chunks, double quietSeconds, double now) {
-        recentSessions += Surge.GAIN * (sessions - recentSessions);
         turnsWithoutSession += Surge.GAIN * (chunks + usual.mean() - sessions - turnsWithoutSession);
         if (chunks > 0 && turnsWithoutSession > UsualSessions.FEW_SESSIONS) {
             lackSeenAt = Math.min(lackSeenAt, now);
@@ -115,6 +118,8 @@ final class MeasuringPause {
                     case DRAINING -> drain(sessions, quietSeconds);
                     case COUNTING -> count(sessions, now);
                 };
+        // Short chunks have all ended by the first count of a check, so check() needs the mean from before this count.
+        recentSessions += Surge.GAIN * (sessions - recentSessions);
         if (isOn() && next == Phase.NONE) {
             allowedAt = now + WORK_PER_PAUSE * (now - beganAt);
         }

@@ -97,6 +97,11 @@ public final class PrimaryGate {
         guess.recordCount(count, Math.min(elapsed, STALE_SECONDS), now);
     }
 
+    /** Returns whether the turns are held only to see whether their sessions hide a queue of the application. */
+    public boolean isLookingForHiddenQueue() {
+        return guess.isLookingForHiddenQueue();
+    }
+
     /** Returns whether one count a second is too rare even for a single worker. */
     public boolean needsFrequentCounts(double now) {
         boolean hasWorkers = now - requestedAt < MAX_REST;

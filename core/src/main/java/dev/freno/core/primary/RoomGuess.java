@@ -122,6 +122,10 @@ final class RoomGuess {
         return Math.max(count.sessions() - count.chunks(), hasUnseenQueue ? (int) usual.severeLevel() : 0);
     }
 
+    boolean isLookingForHiddenQueue() {
+        return pause.isChecking() && !surge.isOn();
+    }
+
     boolean needsFrequentCounts(double now) {
         return pause.isOn() || now - highCountAt < RECENT_SECONDS;
     }

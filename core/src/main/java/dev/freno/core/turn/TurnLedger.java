@@ -83,6 +83,14 @@ public final class TurnLedger {
         return limit;
     }
 
+    /**
+     * Returns whether a refusal by {@link #requestRoom} should shorten the reuse of the app's next turns. A routine pause
+     * must not, because shorter turns are more numerous, and so first fill the app's window and then inflate it.
+     */
+    public boolean shortensReuse(TurnLimit limit) {
+        return limit != TurnLimit.PRIMARY || !primary.isLookingForHiddenQueue();
+    }
+
     private TurnLimit findLimit(AppTurns app, double now) {
         // A job of low priority shares the primary's floor, because it may hold the lock that keeps the primary full.
         boolean sharesFloor = normalPriorityLimit == TurnLimit.PRIMARY && primary.isFloorDue(app.running.size(), now);

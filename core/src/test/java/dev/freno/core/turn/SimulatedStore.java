@@ -288,8 +288,11 @@ final class SimulatedStore {
             if (takesTurns && waiting.get(app).size() + ledger.possibleChunks() > 1) {
                 severalWorkersAt = time.now;
             }
-            if (takesTurns ? ledger.requestRoom(app.turns, time.clock()) != TurnLimit.NONE : !checkPlainly()) {
-                limitedAt.put(app, time.now);
+            TurnLimit limit = takesTurns ? ledger.requestRoom(app.turns, time.clock()) : TurnLimit.NONE;
+            if (takesTurns ? limit != TurnLimit.NONE : !checkPlainly()) {
+                if (ledger.shortensReuse(limit)) {
+                    limitedAt.put(app, time.now);
+                }
                 continue;
             }
             Deque<String> workers = waiting.remove(app);

@@ -120,6 +120,7 @@ public final class TurnQueue {
         long granted;
         TurnLimit limit = TurnLimit.NONE;
         long limitedNanos = LONG_AGO;
+        long reuseShortenedNanos = LONG_AGO;
         /** When a worker of this app last received {@code NO_TURN}. */
         volatile long lackedTurnNanos = LONG_AGO;
 
@@ -139,7 +140,7 @@ public final class TurnQueue {
         }
 
         boolean isUnlimited(long nowNanos) {
-            return nowNanos - Math.max(limitedNanos, askingSinceNanos) > RECENT_NANOS;
+            return nowNanos - Math.max(reuseShortenedNanos, askingSinceNanos) > RECENT_NANOS;
         }
     }
 
@@ -239,6 +240,9 @@ public final class TurnQueue {
         if (limit != TurnLimit.NONE) {
             app.limit = limit;
             app.limitedNanos = store.nowNanos;
+            if (ledger.shortensReuse(limit)) {
+                app.reuseShortenedNanos = store.nowNanos;
+            }
             return false;
         }
         CheckVerdict verdict = store.gate.apply(app.check);

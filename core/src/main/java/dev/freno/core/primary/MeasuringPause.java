@@ -85,6 +85,9 @@ final class MeasuringPause {
 
     /** Ends a pause whose counts have failed. */
     void cancel() {
+        if (isChecking()) {
+            sessionsOfJobs = 0; // the unfinished check has not shown whose sessions these are
+        }
         phase = Phase.NONE;
     }
 

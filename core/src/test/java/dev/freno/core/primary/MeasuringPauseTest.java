@@ -25,6 +25,20 @@ class MeasuringPauseTest {
         assertThat(countPauses(32, 24, 1)).isEqualTo(1);
     }
 
+    @Test
+    void checkWhoseCountsHaveFailedIsRepeatedSoon() {
+        while (!pause.isOn()) {
+            now += 1.0 / COUNTS_PER_SECOND;
+            pause.recordCount(20, 32, 0, now);
+            pause.requestCheck(now);
+        }
+        pause.recordCount(20, 32, 0, now);
+
+        pause.cancel();
+
+        assertThat(countPauses(32, 20, 5)).isEqualTo(1);
+    }
+
     /** Runs a job whose chunks all end before the first count of a pause. */
     private int countPauses(int turns, int sessions, int seconds) {
         int pauses = 0;

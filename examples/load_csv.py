@@ -3,10 +3,12 @@
     python3 load_csv.py [--header=NAME,...] APP STORE COMMAND [ARGUMENT...] <rows.csv
 
 COMMAND runs once for each chunk, which it reads from its standard input and commits.
-Each row of a chunk ends with LF, or with CRLF if an ARGUMENT asks for that with MySQL's LINES TERMINATED BY.
+If an ARGUMENT has the COPY or LOAD DATA statement, rows end as that statement expects, and otherwise as in the input.
 The input is quoted as in RFC 4180. With --header, its first row must begin with these names, and is not loaded.
 This script needs the client freno.py, which reads FRENO_URL and FRENO_TOKEN.
 """
+
+from __future__ import annotations
 
 import codecs
 import re
@@ -25,6 +27,9 @@ SEPARATOR = re.compile(rb"[,;|\t]")
 QUOTED_VALUE = re.compile(rb'(?<![^,;|\t])"[^"]*(?:""[^"]*)*"(?![^,;|\t])')
 QUOTING_ADVICE = 'Enclose the whole value in ", and write each " inside it twice'
 CRLF_CLAUSE = re.compile(r"""TERMINATED\s+BY\s*['"]\\r\\n""", re.IGNORECASE)
+LF_CLAUSE = re.compile(r"""TERMINATED\s+BY\s*['"]\\n""", re.IGNORECASE)
+LINES_CLAUSE = re.compile(r"\bLINES\s+(STARTING|TERMINATED)\b", re.IGNORECASE)
+LOAD_STATEMENT = re.compile(r"\bLOAD\s+DATA\b|\bFROM\s+P?STDIN\b", re.IGNORECASE)
 
 
 class Part(NamedTuple):
@@ -35,7 +40,7 @@ class Part(NamedTuple):
 
 
 def read_rows(lines: Iterable[bytes]) -> Iterator[Part]:
-    """Yields rows without their line ends. A line break after an odd number of quotation marks belongs to a value."""
+    """Yields rows with their line ends. A line break after an odd number of quotation marks belongs to a value."""
     row = bytearray()
     first_line = 1
     quotation_marks = 0
@@ -43,9 +48,8 @@ def read_rows(lines: Iterable[bytes]) -> Iterator[Part]:
         row += remove_byte_order_mark(line) if number == 1 else line
         quotation_marks += line.count(b'"')
         if quotation_marks % 2 == 0:
-            text = bytes(row).rstrip(b"\r\n")
-            check_row(text, first_line)
-            yield Part(text, number)
+            check_row(bytes(row).rstrip(b"\r\n"), first_line)
+            yield Part(bytes(row), number)
             row.clear()
             first_line = number + 1
     if row:
@@ -69,7 +73,7 @@ def check_row(row: bytes, line: int) -> None:
 
 def skip_header(rows: Iterator[Part], header: str) -> None:
     """Compares the names, because a file without a header would otherwise lose its first row."""
-    first_row = next(rows, Part(b"", 0)).text
+    first_row = next(rows, Part(b"", 0)).text.rstrip(b"\r\n")
     names = split_names(header.encode())
     if split_names(first_row)[: len(names)] != names:
         raise ValueError(
@@ -82,19 +86,24 @@ def split_names(header: bytes) -> list[bytes]:
     return [name.strip(b'" ').lower() for name in SEPARATOR.split(header)]
 
 
-def choose_line_end(command: list[str]) -> bytes:
+def find_expected_line_end(command: list[str]) -> bytes | None:
     """With the wrong line end, LOAD DATA LOCAL would load only the first row of each chunk, and report no error."""
-    return b"\r\n" if any(CRLF_CLAUSE.search(argument) for argument in command) else b"\n"
+    arguments = " ".join(command)
+    if CRLF_CLAUSE.search(arguments):
+        return b"\r\n"
+    has_default_line_end = LOAD_STATEMENT.search(arguments) and not LINES_CLAUSE.search(arguments)
+    return b"\n" if has_default_line_end or LF_CLAUSE.search(arguments) else None
 
 
-def join_into_chunks(rows: Iterable[Part], line_end: bytes) -> Iterator[Part]:
+def join_into_chunks(rows: Iterable[Part], line_end: bytes | None) -> Iterator[Part]:
     """Leaves out empty lines, unless the rows have a single column, where such a line is an empty value."""
     chunk = bytearray()
     has_several_columns = False
     for row in rows:
-        has_several_columns = has_several_columns or bool(SEPARATOR.search(QUOTED_VALUE.sub(b"", row.text)))
-        if row.text or not has_several_columns:
-            chunk += row.text + line_end
+        values = row.text.rstrip(b"\r\n")
+        has_several_columns = has_several_columns or bool(SEPARATOR.search(QUOTED_VALUE.sub(b"", values)))
+        if values or not has_several_columns:
+            chunk += values + line_end if line_end else row.text
         if len(chunk) >= CHUNK_BYTES:
             yield Part(bytes(chunk), row.last_line)
             chunk.clear()
@@ -108,7 +117,7 @@ def load_chunks(permission: Permission, header: str, command: list[str]) -> None
         rows = read_rows(sys.stdin.buffer)
         if header:
             skip_header(rows, header)
-        for chunk in join_into_chunks(rows, choose_line_end(command)):
+        for chunk in join_into_chunks(rows, find_expected_line_end(command)):
             with permission.turn():
                 exit_code = subprocess.run(command, input=chunk.text).returncode
                 if exit_code != 0:

@@ -123,17 +123,18 @@ class DocumentedImportsIT {
     void csvScriptEndsEachRowWithALineFeed(String file) throws IOException {
         Files.writeString(directory.resolve("orders.csv"), file);
 
-        runScript("python3 load_csv.py import main1 cat <orders.csv >chunks");
+        runScript("python3 load_csv.py import main1 sh -c cat 'load data local' <orders.csv >chunks");
 
         assertThat(Files.readString(directory.resolve("chunks"))).isEqualTo("1,a\n2,\"b\r\n\"\n");
     }
 
     /** Regression: a LOAD DATA that expected the file's CRLF got LF, and loaded one row of each chunk. */
-    @Test
-    void csvScriptEndsEachRowAsLoadDataExpects() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"lines terminated by '\\r\\n'", "load data lines terminated by 0x0d0a", "source load.sql"})
+    void csvScriptKeepsCrlfForACommandThatMayExpectIt(String sql) throws IOException {
         Files.writeString(directory.resolve("orders.csv"), "1,a\r\n2,b\r\n");
 
-        runScript("python3 load_csv.py import main1 sh -c cat \"lines terminated by '\\r\\n'\" <orders.csv >chunks");
+        runScript("python3 load_csv.py import main1 sh -c cat \"" + sql + "\" <orders.csv >chunks");
 
         assertThat(Files.readString(directory.resolve("chunks"))).isEqualTo("1,a\r\n2,b\r\n");
     }

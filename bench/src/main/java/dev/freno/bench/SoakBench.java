@@ -47,7 +47,7 @@ final class SoakBench extends Bench {
             String stores = StoresConfigJson.jsonForDatabaseType(
                     "MySQL",
                     lab.probeUser(),
-                    StoresConfigJson.HEARTBEAT_METRIC_KEYS,
+                    StoresConfigJson.HEARTBEAT_METRIC_KEYS + "\"ThrottleThreshold\": 1, ",
                     List.of(StoresConfigJson.storeSection(StoresConfigJson.DEFAULT_STORE, "", hosts)));
             try (FrenoNodeProcess node = FrenoNodeProcess.startStandalone(
                     serveCommandLine, lab.directory().resolve("node"), stores)) {

@@ -68,7 +68,6 @@ public abstract class Bench implements Callable<Integer> {
         requireValidOption(value >= least, option + " must be " + least + " or more, not " + value);
     }
 
-    /** Throws a usage error unless each value of {@code --server} is one of the known names. */
     final void validateServerOption(List<String> servers, List<String> knownNames) {
         for (String server : servers) {
             requireValidOption(

@@ -67,10 +67,7 @@ final class PurgeToolsBench extends Bench.RepeatedBench {
     @Option(names = "--scattered", description = "The dates do not follow the primary key.")
     boolean isScattered;
 
-    /**
-     * How many times each purge tool is run on an empty table to measure its startup time. These runs are divided
-     * among the rounds. Each round has at least one run, and uses its shortest time.
-     */
+    /** How many runs on an empty table measure a tool's startup time, in all rounds together, with at least one in each. */
     int startupRuns = 3;
 
     PurgeToolsBench() {

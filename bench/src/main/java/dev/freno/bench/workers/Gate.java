@@ -2,7 +2,7 @@ package dev.freno.bench.workers;
 
 import java.util.Locale;
 
-/** What holds the workers back: the way in which they ask, and the store's {@code Foresight} and {@code Capacity}. */
+/** A way of throttling a benchmark's workers: how they call freno, and the store's {@code Foresight} and {@code Capacity}. */
 public enum Gate {
     PLAIN(Caller.WAITING_CHECKS, false),
     FORESIGHT(Caller.WAITING_CHECKS, true),

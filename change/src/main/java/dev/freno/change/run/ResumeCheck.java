@@ -133,8 +133,9 @@ final class ResumeCheck {
     }
 
     /**
-     * An update without a key returns to all matching rows in each run, so it can start again once the table has a key.
-     * It must do so, because a plan with a key has no {@code DoneMark}, which keeps it from updating a row endlessly.
+     * Returns whether an update began while its table had no key. Such a job can safely start again, because each of its runs
+     * visits all matching rows anyway. It cannot continue without the key, because a plan for a table with a key has no
+     * {@code DoneMark}, which keeps a keyless job from updating a row endlessly.
      */
     private static boolean beganAsKeylessUpdate(ChangePlan plan, Checkpoint checkpoint) {
         return checkpoint.keyColumns().equals(TableKey.NO_KEY) && plan.matching() != null && !plan.isDelete();

@@ -39,7 +39,7 @@ final class CoreShortage {
         usualSlowShare += (latestSlowness - usualSlowShare) / usualCounts;
     }
 
-    /** Returns whether most recent counts were slow, beyond those that are slow without jobs, too. */
+    /** Returns whether the share of slow count queries is more than 50 percentage points higher than without jobs. */
     boolean isOn() {
         return 2 * (slowShare - usualSlowShare) > 1;
     }

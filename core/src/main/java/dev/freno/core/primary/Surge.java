@@ -85,14 +85,17 @@ final class Surge {
     }
 
     /**
-     * Returns whether the surge looks like a parallel backup: it is small, it has outlasted a rest of the jobs, and the
-     * application's sessions still vary, which those of an exhausted pool hardly do.
+     * Returns whether the extra sessions look like a parallel backup: they are few, they have stayed while no job ran, and
+     * the counts still vary. The counts of an exhausted connection pool are almost constant.
      */
     boolean isLikeBackgroundWork() {
         return hasOutlastedRest() && !isSevere() && steps.variance() >= varianceBefore;
     }
 
-    /** Turns that start as soon as the queue is short can keep it from draining, so they rest during a second sample. */
+    /**
+     * Returns whether to hold the turns even after a low count. Chunks that start whenever the application's queue is short
+     * can keep that queue from ever emptying.
+     */
     private boolean needsRest() {
         return counts.size() >= Sample.SUFFICIENT_COUNTS && !hasOutlastedRest();
     }

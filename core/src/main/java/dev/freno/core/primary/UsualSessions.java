@@ -17,7 +17,10 @@ final class UsualSessions {
     /** The time constant of the mean while no job runs, in seconds. An overload must build up more slowly to go unseen. */
     static final double MEMORY = 300;
 
-    /** A pause moves the mean by at least this share of the difference. Its one second of counts may be untypical. */
+    /**
+     * The lowest weight of a {@link MeasuringPause} in the mean. The weight is small, because a pause counts the sessions
+     * for only one second, which may be untypical.
+     */
     private static final double MIN_WEIGHT_OF_PAUSE = 0.25;
 
     /** A node accepts its first counts as they are, because a single one may fall into a lull. */

@@ -347,9 +347,19 @@ abstract class ChangeRunContract {
         try (Connection sampler = databases.connect("job");
                 AutoCloseable _ = keepSessionsAsleep()) {
             SessionCounter.ValueQuery query = sql -> Sql.queryLastColumn(sampler, sql);
-            assertThat(counter.countRecentRequests(query)).isZero();
+            awaitNoRecentRequests(counter, query);
             assertThat(counter.countWaiting(query)).isEqualTo(42);
         }
+    }
+
+    /**
+     * The server can still list the test's previous query for a moment after its answer. The wait must stay below 30 seconds,
+     * after which no statement counts as recent.
+     */
+    private static void awaitNoRecentRequests(SessionCounter counter, SessionCounter.ValueQuery query) {
+        Eventually.eventually(
+                Duration.ofSeconds(10),
+                () -> assertThat(counter.countRecentRequests(query)).isZero());
     }
 
     /** Regression: five workers that each held a row of a queue looked like an exhausted pool. */
@@ -430,8 +440,7 @@ abstract class ChangeRunContract {
                                 .isBetween(42, 43));
                 assertThat(counter.countWaiting(sql -> Sql.queryLastColumn(sampler, sql)))
                         .isEqualTo(42);
-                assertThat(counter.countRecentRequests(sql -> Sql.queryLastColumn(sampler, sql)))
-                        .isZero();
+                awaitNoRecentRequests(counter, sql -> Sql.queryLastColumn(sampler, sql));
             }
         }
     }

@@ -23,6 +23,13 @@ class DormantGroupIT {
     /** Slightly less than the time for which a check waits for a dormant store to wake up. */
     private static final long WAIT_NANOS = Duration.ofMillis(2_900).toNanos();
 
+    /**
+     * A follower's first probe can time out on a busy machine. The dormant store then reports that failure until its next
+     * probe, so several probes must fit into the wait for stale readings.
+     */
+    private static final String STORE_KEYS =
+            "\"DormantProbeMillis\": 15000, \"FreshnessMillis\": 3000, \"ProbeDeadlineMillis\": 20000";
+
     private MariaDbCluster lab;
     private InProcessRaftGroup group;
     private LocalNode leader;
@@ -37,7 +44,7 @@ class DormantGroupIT {
                         lab,
                         clusterJson(
                                 STORE,
-                                "\"DormantProbeMillis\": 60000, \"FreshnessMillis\": 3000, \"ProbeDeadlineMillis\": 20000",
+                                STORE_KEYS,
                                 lab.replica(0).address(),
                                 lab.replica(1).address())),
                 LocalNode.QUICKLY_IDLE);
@@ -59,8 +66,8 @@ class DormantGroupIT {
 
     private static void assertDormant(LocalNode node) {
         JsonResponse report = node.get("/stores/mysql/" + STORE);
-        assertThat(report.body().has("Dormant")).isTrue();
-        assertThat(report.reason()).isEqualTo("STALE");
+        assertThat(report.body().has("Dormant")).as("%s", report).isTrue();
+        assertThat(report.reason()).as("%s", report).isEqualTo("STALE");
     }
 
     /** The leader wakes the store, and the follower waits for it. */

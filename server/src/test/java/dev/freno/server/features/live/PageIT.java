@@ -217,7 +217,9 @@ class PageIT {
             }
             browser.click("li.trouble a", "main1");
             browser.awaitText(".verdict", "Has refused writes");
-            browser.awaitText(".told", "main1 refused writes for");
+            // After a minute of refusals, as on a slow machine, the summary can read "all the time".
+            browser.awaitText(".told", "main1 refused writes ");
+            browser.awaitText(".told", "The worst was " + lab.replica(0).address());
             // Regression: a wait was shown as a share of the whole hour, and so as "0 %".
             browser.awaitText(".lane b", "\u00a0s");
             // Regression: the chart of a new store spanned an hour, and was almost empty.

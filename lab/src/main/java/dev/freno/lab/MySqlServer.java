@@ -15,6 +15,13 @@ import java.util.stream.Stream;
  * stopped and its files are removed by {@link #close}, or when this JVM ends.
  */
 public final class MySqlServer extends DatabaseServer implements AutoCloseable {
+    /** Switches off what InnoDB does for the sake of a disk, which saves a quarter of the CPU time of a short-lived server. */
+    private static final List<String> OPTIONS_WITHOUT_DISK = List.of(
+            "--innodb-log-writer-threads=OFF",
+            "--innodb-log-buffer-size=4M",
+            "--innodb-doublewrite=OFF",
+            "--innodb-use-native-aio=OFF");
+
     private final TemporaryDirectory directory = new TemporaryDirectory();
     private final DatabaseAccount replicator = DatabaseAccount.withRandomPassword("replicator");
     private final DatabaseAccount probe = DatabaseAccount.withRandomPassword("freno");
@@ -49,6 +56,9 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
                 "--log-bin=binlog",
                 "--relay-log=relay",
                 "--innodb-flush-log-at-trx-commit=2"));
+        if (directory.isInMemory()) {
+            command.addAll(OPTIONS_WITHOUT_DISK);
+        }
         command.addAll(List.of(options));
     }
 

@@ -59,6 +59,10 @@ class TemporaryDirectory implements AutoCloseable {
                 && allowsPrograms(MEMORY);
     }
 
+    boolean isInMemory() {
+        return path.startsWith(MEMORY);
+    }
+
     /** PostgreSQL is unpacked beside its data, and cannot start from a file system that is mounted with noexec. */
     private static boolean allowsPrograms(Path directory) {
         try {

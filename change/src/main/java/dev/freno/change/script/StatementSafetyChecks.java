@@ -1,10 +1,12 @@
 package dev.freno.change.script;
 
 import dev.freno.change.syntax.Expression;
+import dev.freno.change.syntax.FromItem;
 import dev.freno.change.syntax.Query;
 import dev.freno.change.syntax.RowChange;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.TableSource;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -86,7 +88,7 @@ final class StatementSafetyChecks {
     private static @Nullable RefusalReason checkDeleteOrUpdate(RowChange change) {
         SqlTemplate sql = change.span().source();
         if (change.where() == null) {
-            String rows = hasJoinCondition(change) ? "all joined rows" : "all rows";
+            String rows = isLimitedByJoins(change) ? "all joined rows" : "all rows";
             return new RefusalReason(
                     "this statement has no WHERE. If it is meant for " + rows + ", write WHERE true",
                     change.withCondition("true").toString());
@@ -113,11 +115,18 @@ final class StatementSafetyChecks {
                         sql.replaceTokens(afterWhere, change.span().end(), ""));
     }
 
-    /** On PostgreSQL, only {@code WHERE} can join the changed table, so a statement without it changes all rows. */
-    private static boolean hasJoinCondition(RowChange change) {
-        return !change.span().source().isPostgres()
-                && change.fromItems().stream()
-                        .anyMatch(item -> item.on() != null || !item.using().isEmpty());
+    /**
+     * Whether the statement has only inner joins, each with a condition. An outer join also returns the rows without a
+     * match, and so does a comma. PostgreSQL's {@code USING} and {@code FROM} count as a comma.
+     */
+    private static boolean isLimitedByJoins(RowChange change) {
+        List<FromItem> items = change.fromItems();
+        return items.size() > 1
+                && items.stream()
+                        .skip(1)
+                        .allMatch(item -> item.on() != null || !item.using().isEmpty())
+                && change.descendants(TableSource.Join.class).stream()
+                        .allMatch(join -> join.type() == TableSource.JoinType.INNER);
     }
 
     static int endBeforeReturning(RowChange change) {

@@ -3,7 +3,8 @@
     python3 load_csv.py [--header=NAME,...] APP STORE COMMAND [ARGUMENT...] <rows.csv
 
 COMMAND runs once for each chunk, which it reads from its standard input and commits.
-If an ARGUMENT has the COPY or LOAD DATA statement, rows end as that statement expects, and otherwise as in the input.
+If an ARGUMENT has the COPY or LOAD DATA statement, this script takes the separator and the line end from there,
+and otherwise from the input.
 The input is quoted as in RFC 4180. With --header, its first row must begin with these names, and is not loaded.
 This script needs the client freno.py, which reads FRENO_URL and FRENO_TOKEN.
 """
@@ -11,6 +12,8 @@ This script needs the client freno.py, which reads FRENO_URL and FRENO_TOKEN.
 from __future__ import annotations
 
 import codecs
+import itertools
+import os
 import re
 import subprocess
 import sys
@@ -22,9 +25,13 @@ from freno import Permission
 # A replica should apply one chunk within a fifth of the store's threshold.
 CHUNK_BYTES = 256 * 1024
 
-# COMMAND splits the rows into values, so this script accepts each common separator.
-SEPARATOR = re.compile(rb"[,;|\t]")
-QUOTED_VALUE = re.compile(rb'(?<![^,;|\t])"[^"]*(?:""[^"]*)*"(?![^,;|\t])')
+# A separator is a regular expression in this script.
+COMMON_SEPARATOR = rb"[,;|\t]"
+RARE_IN_TEXT = re.compile(rb"[~^\x00-\x08\x0e-\x1f]")
+PUNCTUATION = re.compile(rb"[\x80-\xff]+|[^\w\s]")
+SEPARATOR_CLAUSE = re.compile(
+    r"""\b(?:DELIMITER(?:\s+AS)?|(?:FIELDS|COLUMNS)\s+TERMINATED\s+BY)\s*E?['"]([^'"]+)['"]""", re.IGNORECASE
+)
 QUOTING_ADVICE = 'Enclose the whole value in ", and write each " inside it twice'
 CRLF_CLAUSE = re.compile(r"""TERMINATED\s+BY\s*['"]\\r\\n""", re.IGNORECASE)
 LF_CLAUSE = re.compile(r"""TERMINATED\s+BY\s*['"]\\n""", re.IGNORECASE)
@@ -39,16 +46,39 @@ class Part(NamedTuple):
     last_line: int
 
 
-def read_rows(lines: Iterable[bytes]) -> Iterator[Part]:
+def find_stated_separator(command: list[str], first_line: bytes) -> bytes | None:
+    """Ignores a separator that the input lacks, such as a shell variable or an escape sequence."""
+    clause = SEPARATOR_CLAUSE.search(" ".join(command))
+    text = os.fsencode(clause[1].replace(r"\t", "\t")) if clause else b""
+    return re.escape(text) if text and text in first_line else None
+
+
+def guess_separator(first_line: bytes) -> bytes:
+    """Accepts the line's ordinary punctuation, such as a colon, only if the line has no common separator."""
+    unquoted = mask_quoted_text(first_line)
+    candidates = RARE_IN_TEXT if re.search(COMMON_SEPARATOR, unquoted) else PUNCTUATION
+    return b"|".join([COMMON_SEPARATOR, *(re.escape(text) for text in sorted(set(candidates.findall(unquoted))))])
+
+
+def mask_quoted_text(row: bytes) -> bytes:
+    return b"x".join(row.split(b'"')[::2])
+
+
+def remove_quoted_values(row: bytes, separator: bytes) -> bytes:
+    """Also removes the separator before each quoted value."""
+    return re.sub(rb'(?:^|%b)"[^"]*(?:""[^"]*)*"(?=%b|\Z)' % (separator, separator), b"", row)
+
+
+def read_rows(lines: Iterable[bytes], separator: bytes) -> Iterator[Part]:
     """Yields rows with their line ends. A line break after an odd number of quotation marks belongs to a value."""
     row = bytearray()
     first_line = 1
     quotation_marks = 0
     for number, line in enumerate(lines, start=1):
-        row += remove_byte_order_mark(line) if number == 1 else line
+        row += line
         quotation_marks += line.count(b'"')
         if quotation_marks % 2 == 0:
-            check_row(bytes(row).rstrip(b"\r\n"), first_line)
+            check_row(bytes(row).rstrip(b"\r\n"), first_line, separator)
             yield Part(bytes(row), number)
             row.clear()
             first_line = number + 1
@@ -62,28 +92,31 @@ def remove_byte_order_mark(line: bytes) -> bytes:
     return line.removeprefix(codecs.BOM_UTF8)
 
 
-def check_row(row: bytes, line: int) -> None:
+def check_row(row: bytes, line: int, separator: bytes) -> None:
     """PostgreSQL would read all rows between the unquoted values 5" disk and 3" disk as one value."""
-    unquoted = QUOTED_VALUE.sub(b"", row) if b'"' in row else row
+    unquoted = remove_quoted_values(row, separator) if b'"' in row else row
     if b"\r" in unquoted:
         raise ValueError(f"line {line}: a carriage return is outside of quotes. Save the file with LF or CRLF")
     if b'"' in unquoted:
-        raise ValueError(f"line {line}: a quotation mark is in the middle of a value. {QUOTING_ADVICE}")
+        raise ValueError(
+            f"line {line}: a quotation mark is in the middle of a value. {QUOTING_ADVICE}."
+            " If the value is quoted like that, name the file's separator in the command's COPY or LOAD DATA"
+        )
 
 
-def skip_header(rows: Iterator[Part], header: str) -> None:
+def skip_header(rows: Iterator[Part], header: str, separator: bytes) -> None:
     """Compares the names, because a file without a header would otherwise lose its first row."""
     first_row = next(rows, Part(b"", 0)).text.rstrip(b"\r\n")
-    names = split_names(header.encode())
-    if split_names(first_row)[: len(names)] != names:
+    names = split_names(header.encode(), separator)
+    if split_names(first_row, separator)[: len(names)] != names:
         raise ValueError(
             f"line 1 is not the header {header}, but {first_row[:200].decode(errors='replace')!r}."
             " Correct --header, or leave it out if the file has no header"
         )
 
 
-def split_names(header: bytes) -> list[bytes]:
-    return [name.strip(b'" ').lower() for name in SEPARATOR.split(header)]
+def split_names(header: bytes, separator: bytes) -> list[bytes]:
+    return [name.strip(b'" ').lower() for name in re.split(separator + b"|" + COMMON_SEPARATOR, header)]
 
 
 def find_expected_line_end(command: list[str]) -> bytes | None:
@@ -95,13 +128,13 @@ def find_expected_line_end(command: list[str]) -> bytes | None:
     return b"\n" if has_default_line_end or LF_CLAUSE.search(arguments) else None
 
 
-def join_into_chunks(rows: Iterable[Part], line_end: bytes | None) -> Iterator[Part]:
+def join_into_chunks(rows: Iterable[Part], line_end: bytes | None, separator: bytes) -> Iterator[Part]:
     """Leaves out empty lines, unless the rows have a single column, where such a line is an empty value."""
     chunk = bytearray()
     has_several_columns = False
     for row in rows:
         values = row.text.rstrip(b"\r\n")
-        has_several_columns = has_several_columns or bool(SEPARATOR.search(QUOTED_VALUE.sub(b"", values)))
+        has_several_columns = has_several_columns or bool(re.search(separator, mask_quoted_text(values)))
         if values or not has_several_columns:
             chunk += values + line_end if line_end else row.text
         if len(chunk) >= CHUNK_BYTES:
@@ -114,10 +147,14 @@ def join_into_chunks(rows: Iterable[Part], line_end: bytes | None) -> Iterator[P
 def load_chunks(permission: Permission, header: str, command: list[str]) -> None:
     loaded_lines = 0
     try:
-        rows = read_rows(sys.stdin.buffer)
+        first_line = remove_byte_order_mark(sys.stdin.buffer.readline())
+        stated_separator = find_stated_separator(command, first_line)
+        separator = stated_separator or guess_separator(first_line)
+        rows = read_rows(itertools.chain([first_line], sys.stdin.buffer) if first_line else [], separator)
         if header:
-            skip_header(rows, header)
-        for chunk in join_into_chunks(rows, find_expected_line_end(command)):
+            skip_header(rows, header, separator)
+        # A guessed separator is no proof of several columns: it may be the @ in a list of mail addresses.
+        for chunk in join_into_chunks(rows, find_expected_line_end(command), stated_separator or COMMON_SEPARATOR):
             with permission.turn():
                 exit_code = subprocess.run(command, input=chunk.text).returncode
                 if exit_code != 0:

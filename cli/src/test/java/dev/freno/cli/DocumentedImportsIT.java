@@ -139,6 +139,31 @@ class DocumentedImportsIT {
         assertThat(Files.readString(directory.resolve("chunks"))).isEqualTo("1,a\r\n2,b\r\n");
     }
 
+    /** Regression: a correctly quoted value was refused unless its separator was a comma, semicolon, bar or tab. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
+            ^   ; COPY t FROM STDIN (FORMAT csv, DELIMITER '^')
+            " " ; copy t from stdin csv delimiter as ' '
+            ~|~ ; LOAD DATA LOCAL FIELDS TERMINATED BY '~|~'
+            ^   ; LOAD DATA LOCAL FIELDS TERMINATED BY 0x5e
+            :   ; source load.sql
+            """)
+    void csvScriptAcceptsQuotedValuesWithAnySeparator(String separator, String sql) throws IOException {
+        String rows = "1,\"a b\"\n\"2\",\"c,\"\"\nd\"\n".replace(",", separator);
+        Files.writeString(directory.resolve("orders.csv"), "id" + separator + "note\n" + rows);
+
+        runScript("python3 load_csv.py --header=id,note import main1 sh -c cat \"" + sql + "\" <orders.csv >chunks");
+
+        assertThat(Files.readString(directory.resolve("chunks"))).isEqualTo(rows);
+    }
+
+    /** Regression: the semicolon counted as a separator, and PostgreSQL removed the quotation marks after it. */
+    @Test
+    void csvScriptAcceptsOnlyTheSeparatorOfTheStatement() throws IOException {
+        runScript(expectingFailure(
+                "echo '1,a;\"b\"' | python3 load_csv.py import main1 sh -c cat \"DELIMITER ','\"", "a quotation mark"));
+    }
+
     /** Regression: such files lost rows without an error. */
     @ParameterizedTest
     @CsvSource(

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the import recipes of {@code docs/tools.md}: loads a CSV file twice, dumps that table, and loads the dump. */
+/** Runs the import recipes of {@code docs/tools.md}: loads a CSV file twice, dumps that table, and loads it twice. */
 @NeedsProgram(Program.PYTHON)
 @Tag("slow")
 class DocumentedImportsIT {
@@ -68,9 +68,12 @@ class DocumentedImportsIT {
                     csvRecipe("LOAD DATA"),
                     expectingFailure(csvRecipe("LOAD DATA"), "Duplicate entry"),
                     dumpRecipe("mysqldump"),
+                    // Regression: the second load dropped the table, with the row that the application had added.
+                    "mysql from_dump -e \"insert into orders values (-1, 'A', '41')\"",
+                    expectingFailure(dumpRecipe("mysqldump"), "already exists"),
                     "mysql -N from_dump -e 'select count(*) from orders where hex(note) = upper(note_in_hex)'");
 
-            assertThat(output).containsExactly("" + ROWS);
+            assertThat(output).containsExactly("" + (ROWS + 1));
             assertThat(Files.readString(directory.resolve("dump.sql")))
                     .doesNotContainIgnoringCase("LOCK TABLES", "autocommit");
         } finally {

@@ -88,21 +88,35 @@ class DocumentedImportsIT {
             lab.primary().execute("create database from_csv", "create database from_dump");
 
             List<String> output = runScript(
-                    // pg_dump refuses a server that is newer than itself.
-                    "PATH=" + lab.primary().queryText("select setting from pg_config where name = 'BINDIR'") + ":$PATH",
-                    "export PGCLIENTENCODING=UTF8 PGHOST=%s PGPORT=%d PGUSER=%s PGPASSWORD=%s"
-                            .formatted(
-                                    lab.primary().host(),
-                                    lab.primary().port(),
-                                    lab.rootUser().name(),
-                                    lab.rootUser().password()),
+                    exportLogin(lab),
                     "psql -c '" + CREATE_TABLE + "' from_csv",
                     csvRecipe("COPY orders"),
                     expectingFailure(csvRecipe("COPY orders"), "duplicate key"),
                     dumpRecipe("pg_dump"),
+                    expectingFailure(dumpRecipe("pg_dump"), "already exists"),
                     "psql -Atc \"select count(*) from orders where convert_to(note, 'UTF8') = decode(note_in_hex, 'hex')\" from_dump");
 
             assertThat(output).endsWith("" + ROWS);
+        }
+    }
+
+    /** Regression: a dump of only the rows set the target's sequence back, and filled the columns by position. */
+    @Test
+    @NeedsProgram({Program.POSTGRES, Program.PSQL})
+    void dumpOfOnlyTheRowsMatchesColumnsByNameAndOnlyAdvancesSequences() throws IOException {
+        try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0))) {
+            lab.primary().execute("create database old_shop", "create database shop");
+
+            List<String> output = runScript(
+                    exportLogin(lab),
+                    "psql old_shop -c 'create table orders (ahead serial, behind serial)'",
+                    "psql old_shop -c 'alter sequence orders_behind_seq restart 70; insert into orders default values'",
+                    "psql shop -c 'create table orders (behind serial, ahead serial)'",
+                    "psql shop -c 'alter sequence orders_ahead_seq restart 50; insert into orders default values'",
+                    findRecipe("--data-only"),
+                    "psql shop -qAt -c 'insert into orders default values' -c 'select ahead, behind from orders order by 1'");
+
+            assertThat(output).endsWith("1|70", "50|1", "51|71");
         }
     }
 
@@ -179,6 +193,17 @@ class DocumentedImportsIT {
     void csvScriptNamesWhyItCannotLoadAFile(String file, String cause) throws IOException {
         runScript(expectingFailure(
                 "printf '" + file + "' | python3 load_csv.py --header=id,note import main1 cat", cause));
+    }
+
+    /** Also chooses the server's own programs, because pg_dump refuses a server that is newer than itself. */
+    private static String exportLogin(PostgresCluster lab) {
+        return "export PATH=%s:$PATH PGCLIENTENCODING=UTF8 PGHOST=%s PGPORT=%d PGUSER=%s PGPASSWORD=%s"
+                .formatted(
+                        lab.primary().queryText("select setting from pg_config where name = 'BINDIR'"),
+                        lab.primary().host(),
+                        lab.primary().port(),
+                        lab.rootUser().name(),
+                        lab.rootUser().password());
     }
 
     private static String expectingFailure(String command, String message) {

@@ -6,6 +6,7 @@ COMMAND runs once for each chunk, which it reads from its standard input and com
 If an ARGUMENT has the COPY or LOAD DATA statement, this script takes the separator and the line end from there,
 and otherwise from the input.
 The input is quoted as in RFC 4180. With --header, its first row must begin with these names, and is not loaded.
+The header does not choose the table's columns, so list them in the statement.
 This script needs the client freno.py, which reads FRENO_URL and FRENO_TOKEN.
 """
 

@@ -35,7 +35,8 @@ class DocumentedImportsIT {
     /** Nearly all line breaks of the file are inside values, so a split at an arbitrary line would break a row. */
     private static final String NOTE = "a \"größe\", 'b'; \\n\\\r\n\n".repeat(25);
 
-    private static final String CREATE_TABLE = "create table orders (id int primary key, note text, note_in_hex text)";
+    /** Regression: the values were swapped if the table had its columns in another order than the file's header. */
+    private static final String CREATE_TABLE = "create table orders (id int primary key, note_in_hex text, note text)";
 
     @TempDir
     private Path directory;
@@ -69,7 +70,7 @@ class DocumentedImportsIT {
                     expectingFailure(csvRecipe("LOAD DATA"), "Duplicate entry"),
                     dumpRecipe("mysqldump"),
                     // Regression: the second load dropped the table, with the row that the application had added.
-                    "mysql from_dump -e \"insert into orders values (-1, 'A', '41')\"",
+                    "mysql from_dump -e \"insert into orders values (-1, '41', 'A')\"",
                     expectingFailure(dumpRecipe("mysqldump"), "already exists"),
                     "mysql -N from_dump -e 'select count(*) from orders where hex(note) = upper(note_in_hex)'");
 
@@ -212,7 +213,7 @@ class DocumentedImportsIT {
     }
 
     private static String csvRecipe(String marker) throws IOException {
-        return findRecipe(marker).replace("shop", "from_csv");
+        return findRecipe(marker).replace("shop", "from_csv").replace("id,note", "id,note,note_in_hex");
     }
 
     private static String dumpRecipe(String marker) throws IOException {

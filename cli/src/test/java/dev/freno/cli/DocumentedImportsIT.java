@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the import recipes of {@code docs/tools.md}: loads a CSV file twice, dumps that table, and loads it twice. */
+/** Runs the recipes that load or write files: those of {@code docs/tools.md}, and the archive of {@code docs/move.md}. */
 @NeedsProgram(Program.PYTHON)
 @Tag("slow")
 class DocumentedImportsIT {
@@ -119,6 +119,20 @@ class DocumentedImportsIT {
 
             assertThat(output).endsWith("1|70", "50|1", "51|71");
         }
+    }
+
+    /** Regression: a second run at the same local time replaced the only copy of the first run's rows. */
+    @ParameterizedTest
+    @ValueSource(strings = {"pg_dump", "mysqldump"})
+    void archiveRecipeStopsBeforeItOverwritesAFile(String dumpProgram) throws IOException {
+        String stubs = "date() { echo noon; }; freno() { :; }; psql() { echo emptied; }; mysql() { echo emptied; }\n"
+                + dumpProgram + "() { echo \"$ROWS\"; }\n";
+        Files.writeString(directory.resolve("archive.sh"), stubs + findRecipe("move.md", dumpProgram));
+
+        List<String> output =
+                runScript("ROWS=first sh archive.sh", "ROWS=second sh archive.sh || echo stopped", "cat orders-noon.*");
+
+        assertThat(output).containsExactly("emptied", "stopped", "first");
     }
 
     @Test
@@ -221,8 +235,12 @@ class DocumentedImportsIT {
     }
 
     private static String findRecipe(String marker) throws IOException {
+        return findRecipe("tools.md", marker);
+    }
+
+    private static String findRecipe(String page, String marker) throws IOException {
         return DocumentedCommandsIT.blocks().stream()
-                .filter(block -> block.page().equals("tools.md") && block.text().contains(marker))
+                .filter(block -> block.page().equals(page) && block.text().contains(marker))
                 .findFirst()
                 .orElseThrow()
                 .text();

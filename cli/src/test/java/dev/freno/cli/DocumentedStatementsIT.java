@@ -1,0 +1,52 @@
+package dev.freno.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SharedTestCluster;
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs statements that the manual gives to {@code freno change} as plain SQL, on tables with rows that must stay. */
+@Tag("slow")
+class DocumentedStatementsIT {
+    private final MariaDbTestServer server = SharedTestCluster.cluster().primary();
+
+    @BeforeEach
+    void createDatabase() {
+        server.execute("create database recipes");
+    }
+
+    @AfterEach
+    void dropDatabase() {
+        server.execute("drop database recipes");
+    }
+
+    /** Regression: with a MySQL address, the purge of orders older than 90 days also deleted much newer ones. */
+    @Test
+    void nightlyPurgesKeepTheLastNinetyDays() throws IOException {
+        server.execute("create table recipes.orders (created date)");
+        server.execute("insert into recipes.orders values ('2026-09-01'), ('2026-09-02'), ('2026-11-10')");
+
+        for (String purge : findStatements("nightly-purge.md", "DELETE")) {
+            server.execute(purge.replace("current_date", "date '2026-12-01'"));
+        }
+
+        assertThat(server.queryLong("select count(*) from recipes.orders")).isEqualTo(2);
+    }
+
+    /** Returns the quoted statements of a page that begin with a verb, with their tables in the test's database. */
+    private static List<String> findStatements(String page, String verb) throws IOException {
+        Pattern quoted = Pattern.compile("\"(" + verb + " [^\"]+)\"");
+        return DocumentedCommandsIT.blocks().stream()
+                .filter(block -> block.page().equals(page))
+                .flatMap(block -> quoted.matcher(block.text()).results())
+                .map(match -> match.group(1).replaceAll("(FROM|INTO) ", "$1 recipes."))
+                .toList();
+    }
+}

@@ -40,6 +40,18 @@ class DocumentedStatementsIT {
         assertThat(server.queryLong("select count(*) from recipes.orders")).isEqualTo(2);
     }
 
+    /** Regression: each run added another address for every user. */
+    @Test
+    void fillingATableTwiceAddsOnlyTheMissingRows() throws IOException {
+        server.execute("create table recipes.users select seq as id, 'old' as mail from recipes.seq_1_to_3");
+        server.execute("create table recipes.addresses select 1 as user_id, 'new' as mail");
+        String copy = findStatements("backfill.md", "INSERT").getFirst();
+
+        server.execute(copy, copy);
+
+        assertThat(server.queryLong("select count(*) from recipes.addresses")).isEqualTo(3);
+    }
+
     /** Returns the quoted statements of a page that begin with a verb, with their tables in the test's database. */
     private static List<String> findStatements(String page, String verb) throws IOException {
         Pattern quoted = Pattern.compile("\"(" + verb + " [^\"]+)\"");

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a stopped update starts again after a {@code TRUNCATE}, but not after the application's own work. */
+/** Tests that a stopped update skips no rows of a new load, and does not overwrite the application's own work. */
 abstract class ReloadContract extends ConcurrentWritesFixture {
     private static final ChangeTask SET_FLAG = new ChangeTask.Update("flags", "flag = 1", "flag = 0");
     private static final String LOAD = "INSERT INTO flags SELECT n, 0 FROM numbers WHERE n <= 300";
@@ -56,6 +56,28 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
         assertOnlyRowsAfterTheCheckpointHaveFlags();
     }
 
+    private void assertJobIsRefused(ChangeJob job) throws SQLException {
+        long flagged = countRows("flags WHERE flag = 1");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(job))
+                .withMessageContainingAll("cannot resume", "loaded again", "--name", "is above");
+        assertThat(countRows("flags WHERE flag = 1")).isEqualTo(flagged);
+    }
+
+    private void assertJobContinuesWithoutAWarning() throws SQLException {
+        assertThat(finishAndReturnWarning(createJob(SET_FLAG))).isEmpty();
+        assertThat(countRows("flags WHERE flag = 1 AND id > 100")).isEqualTo(200);
+        assertThat(notices).noneMatch(notice -> notice.contains("starts again"));
+    }
+
+    private void rewriteFlags() throws SQLException {
+        executeSql(isPostgres() ? "VACUUM FULL flags" : "OPTIMIZE TABLE flags");
+    }
+
+    private void truncatePartition(String name) throws SQLException {
+        executeSql((isPostgres() ? "TRUNCATE " : "ALTER TABLE flags TRUNCATE PARTITION ") + name);
+    }
+
     private void assertOnlyRowsAfterTheCheckpointHaveFlags() throws SQLException {
         assertThat(countRows("flags WHERE flag <> 0 AND id <= 100")).isZero();
         assertThat(countRows("flags WHERE flag = 1")).isEqualTo(200);
@@ -63,14 +85,16 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
 
     /** Regression: the job took the application's work for a reload, and flagged the rows again or was refused. */
     @ParameterizedTest
-    @CsvSource({"flag = 1, 0", "flag = 1, 50", "flag = flag + 1, 50"})
-    void updateContinuesAfterItsRowsWereRestoredOrDeleted(String set, int deletedRows) throws SQLException {
+    @CsvSource({"flag = 1, 0, true", "flag = 1, 50, true", "flag = flag + 1, 50, true"})
+    void updateContinuesAfterItsRowsWereRestoredOrDeleted(String set, int deletedRows, boolean warns)
+            throws SQLException {
         createFlags(true);
         ChangeTask task = new ChangeTask.Update("flags", set, "true");
         runOneChunk(createJob(task));
         executeSql(CLEAR_FLAGS, "DELETE FROM flags WHERE id <= " + deletedRows);
 
-        assertJobWarnsAndContinues(createJob(task));
+        assertThat(finishAndReturnWarning(createJob(task)).isEmpty()).isEqualTo(!warns);
+        assertOnlyRowsAfterTheCheckpointHaveFlags();
     }
 
     @Test
@@ -89,14 +113,98 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
         "true, VACUUM FULL flags, ALTER TABLE flags REBUILD PARTITION ALL",
         "false, ALTER TABLE flags ALTER flag TYPE BIGINT, ALTER TABLE flags MODIFY flag BIGINT"
     })
-    void updateContinuesAfterARewriteOfRestoredRows(boolean isPartitioned, String onPostgres, String onMySql)
-            throws SQLException {
+    void rewriteOfRestoredRowsIsRefusedWithAConditionForTheOtherRows(
+            boolean isPartitioned, String onPostgres, String onMySql) throws SQLException {
         createFlags(isPartitioned);
         runOneChunk(createJob(SET_FLAG));
         awaitLaterCreateTime();
         executeSql(CLEAR_FLAGS, isPostgres() ? onPostgres : onMySql);
 
-        assertJobWarnsAndContinues(createJob(SET_FLAG));
+        assertJobIsRefused(createJob(SET_FLAG));
+        runToEnd(createJob(new ChangeTask.Update("flags", "flag = 1", "flag = 0 AND id > 100")));
+
+        assertOnlyRowsAfterTheCheckpointHaveFlags();
+    }
+
+    @Test
+    void updateContinuesAfterARewriteIfSomeChangesRemain() throws SQLException {
+        createFlags(false);
+        runOneChunk(createJob(SET_FLAG));
+        executeSql(CLEAR_FLAGS + " AND id % 4 > 0");
+        rewriteFlags();
+
+        runToEnd(createJob(SET_FLAG));
+
+        assertThat(countRows("flags WHERE flag = 0")).isEqualTo(75);
+    }
+
+    @Test
+    void updateContinuesIfNoRowIsLeftBeforeItsCheckpoint() throws SQLException {
+        createFlags(true);
+        runOneChunk(createJob(SET_FLAG));
+        executeSql(
+                isPostgres() ? "DROP TABLE early" : "ALTER TABLE flags DROP PARTITION early",
+                "DELETE FROM flags WHERE id <= 100");
+
+        assertJobContinuesWithoutAWarning();
+    }
+
+    /** Regression: a later statement hid the TRUNCATE, so the job skipped the first rows, and reported success. */
+    @Test
+    void updateIsRefusedAfterALoadThatEndsWithAGrantOrAMigration() throws SQLException {
+        createFlags(false);
+        runOneChunk(createJob(SET_FLAG));
+        awaitLaterCreateTime();
+        executeSql(
+                "TRUNCATE flags",
+                LOAD,
+                isPostgres() ? "GRANT SELECT ON flags TO busy_job" : "ALTER TABLE flags ADD INDEX (flag)");
+
+        assertJobIsRefused(createJob(SET_FLAG));
+        // A pipeline that repeats the command must not get past the refusal.
+        assertJobIsRefused(createJob(SET_FLAG));
+    }
+
+    /** Regression: the job skipped the first rows of a table that had taken the place of its own. */
+    @Test
+    void incrementIsRefusedAfterItsTableWasExchanged() throws SQLException {
+        createFlags(false);
+        executeSql("ALTER TABLE flags RENAME TO loaded");
+        createFlags(false);
+        ChangeTask increment = new ChangeTask.Update("flags", "flag = flag + 1", "true");
+        runOneChunk(createJob(increment));
+        executeSql("DROP TABLE flags", "ALTER TABLE loaded RENAME TO flags");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(increment)))
+                .withMessageContainingAll("cannot resume", "First undo this job's remaining changes");
+    }
+
+    /** After pg_repack, which looks like a TRUNCATE, such values would be the application's. */
+    @ParameterizedTest
+    @ValueSource(strings = {"'new'", "NULL"})
+    void idempotentUpdateIsRefusedAfterALoadWithOtherValues(String note) throws SQLException {
+        createFlags(false);
+        executeSql("ALTER TABLE flags ADD note VARCHAR(9)");
+        ChangeTask task = new ChangeTask.Update("flags", "flag = 1", "true");
+        runOneChunk(createJob(task));
+        executeSql("TRUNCATE flags", LOAD.replace("n, 0", "n, 7, " + note));
+
+        assertJobIsRefused(createJob(task));
+    }
+
+    @Test
+    void updateOfValuesThatTheApplicationOverwritesContinuesOnAPromotedReplica() throws SQLException {
+        createFlags(false);
+        runOneChunk(createJob(SET_FLAG));
+        executeSql("UPDATE flags SET flag = 7 WHERE flag = 1");
+        if (!isPostgres()) {
+            // Unlike a standby, a replica has its own ids for the table's storage.
+            rewriteFlags();
+            executeSql("SET GLOBAL server_id = @@global.server_id + 1");
+        }
+
+        assertJobContinuesWithoutAWarning();
     }
 
     @ParameterizedTest
@@ -115,12 +223,10 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
     void updateContinuesWithItsKeyAfterTheTableHasGainedABetterOne() throws SQLException {
         executeSql("CREATE TABLE flags (id INT NOT NULL UNIQUE, flag INT, code INT)", LOAD.replace("n, 0", "n, 0, -n"));
         runOneChunk(createJob(SET_FLAG));
-        awaitLaterCreateTime();
-        executeSql(CLEAR_FLAGS, "ALTER TABLE flags ADD PRIMARY KEY (code)");
+        executeSql(CLEAR_FLAGS + " AND id > 50", "ALTER TABLE flags ADD PRIMARY KEY (code)");
 
-        runToEnd(createJob(SET_FLAG));
-
-        assertOnlyRowsAfterTheCheckpointHaveFlags();
+        assertJobContinuesWithoutAWarning();
+        assertThat(countRows("flags WHERE flag = 0")).isEqualTo(50);
     }
 
     /** On MySQL, a query of {@code innodb_tables} would wait for this migration. */
@@ -157,17 +263,33 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
                 .withMessageContainingAll("cannot resume", "--name");
     }
 
+    /** Regression: the job skipped the rows of a reloaded partition, with the same keys or with others. */
+    @ParameterizedTest
+    @CsvSource({"1, early, n <= 50", "2, late, n > 50", "1, early, n BETWEEN 20 AND 50"})
+    void updateIsRefusedIfOnePartitionWasReloaded(int chunks, String partition, String loadedRows) throws SQLException {
+        createFlags(true);
+        ChangeJob stopped = createJob(SET_FLAG);
+        for (int i = 0; i < chunks; i++) {
+            runOneChunk(stopped);
+        }
+        truncatePartition(partition);
+        executeSql(LOAD + " AND " + loadedRows);
+
+        assertJobIsRefused(createJob(SET_FLAG));
+    }
+
     @Test
-    void updateContinuesIfOnlyOnePartitionWasTruncated() throws SQLException {
+    void updateOfRestoredRowsContinuesIfOnlyAnotherPartitionIsNew() throws SQLException {
         createFlags(true);
         runOneChunk(createJob(SET_FLAG));
-        executeSql(CLEAR_FLAGS, isPostgres() ? "TRUNCATE early" : "ALTER TABLE flags TRUNCATE PARTITION early");
+        truncatePartition("late");
+        executeSql(CLEAR_FLAGS, LOAD + " AND n > 100");
 
         assertJobWarnsAndContinues(createJob(SET_FLAG));
     }
 
     @Test
-    void updateContinuesIfItsAccountCannotConfirmATruncate() throws SQLException {
+    void updateIsRefusedIfItsAccountCannotConfirmATruncate() throws SQLException {
         createFlags(false);
         if (!isPostgres() && countRows("DUAL WHERE VERSION() LIKE '%MariaDB%'") == 0) {
             // MySQL shows every account the storage of a table that has a file of its own.
@@ -177,11 +299,11 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
         executeSql("GRANT SELECT (id, flag), UPDATE ON flags TO busy_job", "GRANT ALL ON freno_jobs TO busy_job");
         executeSql("TRUNCATE flags", LOAD);
 
-        assertJobWarnsAndContinues(createJob(SET_FLAG, connectionsForAccount(JOB)));
+        assertJobIsRefused(createJob(SET_FLAG, connectionsForAccount(JOB)));
     }
 
     @Test
-    void updateContinuesAtTheCheckpointOfAReleaseThatSavedNoStorage() throws SQLException {
+    void updateIsRefusedAfterAReloadIfAnEarlierReleaseSavedNoStorage() throws SQLException {
         createFlags(false);
         runOneChunk(createJob(SET_FLAG));
         executeSql(
@@ -189,6 +311,6 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
                 LOAD,
                 "UPDATE freno_jobs SET ends_at = REGEXP_REPLACE(ends_at, '&storage_from.*&sample', '&sample')");
 
-        assertJobWarnsAndContinues(createJob(SET_FLAG));
+        assertJobIsRefused(createJob(SET_FLAG));
     }
 }

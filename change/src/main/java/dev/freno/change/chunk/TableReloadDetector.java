@@ -2,6 +2,7 @@ package dev.freno.change.chunk;
 
 import dev.freno.change.catalog.Catalog;
 import dev.freno.change.checkpoint.TableSample;
+import dev.freno.change.chunk.SampleComparison.RowState;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.ChangePlan.ChangeWithWhereClause;
 import dev.freno.change.plan.planner.ListedKeys;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The checkpoint holds a sample of changed rows, and a resumed job checks whether those rows still have the job's
  * changes. For an update or a copy, lost changes prove nothing: the application may have cleared the flag that the job
- * had set, or purged the rows. So the {@link TableStorage} must also show a {@code TRUNCATE}.
+ * had set, or purged the rows. So the {@link TableStorage} decides. The job continues if the storage is the same, and
+ * may start again after a confirmed {@code TRUNCATE}. If the storage is otherwise new, or unknown, the job is refused.
  *
  * <p>Most deletes need no sample of rows to notice a reload, because they also return to the rows before the
  * checkpoint. freno does not notice a reload in these cases, and then treats the new rows as rows that were added
@@ -41,8 +43,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The job is a delete, and its PostgreSQL table without partitions was emptied with {@code DELETE}.
- *   <li>The sampled rows of an update have neither their old nor their new values, and are otherwise unchanged. freno
- *       takes that for the work of your application.
+ *   <li>The sampled rows of an update have neither their old nor their new values, and are otherwise unchanged.
+ *       Unless the server shows new storage, freno takes that for the work of your application.
+ *   <li>Only some partitions were reloaded, and they hold none of the sampled keys.
  *   <li>The job has not changed a row yet, so there is no sample. A delete or update of one table without triggers then
  *       starts again at the first row, unless it has no key list and has already read more than 100,000 rows. Other
  *       jobs resume at their checkpoint, because a row count of 0 does not prove that they have written nothing.
@@ -100,10 +103,10 @@ public final class TableReloadDetector {
     /** What the sampled rows of a stopped job show. */
     public enum Finding {
         SAME_TABLE,
-        /** Changes of an update or a copy are gone, but the server does not confirm a {@code TRUNCATE}. */
+        /** Changes of an update or a copy are gone, but others remain, or the table still has the same storage. */
         POSSIBLY_RELOADED,
         RELOADED,
-        /** The rows have other values throughout, either from a load or from the application's updates. */
+        /** The changes are gone from the table or a partition, either by a load or by the application's writes. */
         UNCLEAR
     }
 
@@ -161,7 +164,7 @@ public final class TableReloadDetector {
                 columns.add(name);
             }
         });
-        List<RowKey> keys = rows.stream().map(row -> RowKey.decode(row.key())).toList();
+        List<RowKey> keys = decodeKeys(rows);
         return readHashes(
                 connection,
                 dialect.hashExpression(columns),
@@ -272,70 +275,96 @@ public final class TableReloadDetector {
 
     /** Examines whether the sampled rows have lost the job's changes, which suggests that the table was reloaded. */
     public Finding examineSample(Connection connection, TableSample sample) throws SQLException {
-        if (plan.isDelete()) {
-            return hasSameRelfilenode(connection, sample)
-                    ? Finding.SAME_TABLE
-                    : compareRows(connection, sample).suspicion();
-        }
-        RowComparison rows = compareRows(connection, sample);
-        boolean areChangesGone = rows.suspicion() != Finding.SAME_TABLE;
-        if (!areChangesGone && !rows.hasRevertedRow()) {
+        if (plan.isDelete() && hasSameRelfilenode(connection, sample)) {
             return Finding.SAME_TABLE;
         }
-        boolean mayBeEmptied = areChangesGone && !rows.hasUntouchedRow();
-        TableStorage.Change change = readStorage(connection).compareWith(sample.storage());
-        if (mayBeEmptied
-                && change == TableStorage.Change.REPLACED
-                && !dialect.mayHaveRowsOlderThanStorage(connection, plan.key().table())) {
-            return rows.suspicion();
+        SampleComparison rows = compareRows(connection, sample.rows());
+        if (plan.isDelete()) {
+            return rows.isMostlyIntact() ? Finding.SAME_TABLE : judgeEmptiedTable(rows);
         }
-        boolean isReloadPossible =
-                switch (change) {
-                    case NONE -> mayBeEmptied; // DELETE empties a table without replacing its storage.
-                    case PARTIAL -> true; // A reloaded partition may hold only a few of the sampled rows.
-                    case REPLACED, UNKNOWN -> areChangesGone;
-                };
-        return isReloadPossible ? Finding.POSSIBLY_RELOADED : Finding.SAME_TABLE;
+        if (rows.areAllChangesKept()) {
+            return Finding.SAME_TABLE;
+        }
+        TableStorage storage = readStorage(connection);
+        if (rows.looksLikeNewLoad()
+                && storage.isNewWithSameDefinition(sample.storage())
+                && !dialect.mayHaveRowsOlderThanStorage(connection, plan.key().table())) {
+            return judgeEmptiedTable(rows);
+        }
+        return switch (dialect.compareStorage(sample.storage(), storage)) {
+            case NONE -> judgeSameStorage(rows);
+            case PARTIAL -> examineNewPartitions(connection, sample, rows);
+            case REPLACED -> judgeNewStorage(rows);
+            // Releases before 1.9.0 saved only PostgreSQL's relfilenode.
+            case UNKNOWN -> hasSameRelfilenode(connection, sample) ? judgeSameStorage(rows) : judgeUnknownStorage(rows);
+        };
+    }
+
+    private static Finding judgeEmptiedTable(SampleComparison rows) {
+        return rows.count(RowState.REPLACED) > rows.count(RowState.REVERTED) ? Finding.UNCLEAR : Finding.RELOADED;
+    }
+
+    /** {@code DELETE} empties a table without replacing its storage. */
+    private static Finding judgeSameStorage(SampleComparison rows) {
+        return rows.looksLikeNewLoad() ? Finding.POSSIBLY_RELOADED : Finding.SAME_TABLE;
+    }
+
+    private static Finding judgeNewStorage(SampleComparison rows) {
+        return rows.areAllChangesGone() ? Finding.UNCLEAR : judgeUnknownStorage(rows);
+    }
+
+    private static Finding judgeUnknownStorage(SampleComparison rows) {
+        if (rows.isMostlyIntact()) {
+            return Finding.SAME_TABLE;
+        }
+        return rows.looksLikeNewLoad() ? Finding.UNCLEAR : Finding.POSSIBLY_RELOADED;
     }
 
     /**
-     * The state of the sampled rows.
-     *
-     * @param suspicion what most of the rows suggest
-     * @param hasUntouchedRow whether a row is exactly as the job has left it
-     * @param hasRevertedRow whether a row has the values from before the job
+     * Judges the sampled rows in new partitions by themselves. A reloaded partition may hold only a few of the sampled
+     * rows, and a partition that was added for the next month holds none.
      */
-    private record RowComparison(Finding suspicion, boolean hasUntouchedRow, boolean hasRevertedRow) {}
+    private Finding examineNewPartitions(Connection connection, TableSample sample, SampleComparison allRows)
+            throws SQLException {
+        String from = dialect.selectNewPartitions(connection, plan.key().table(), sample.storage());
+        List<RowKey> keys = decodeKeys(sample.rows());
+        Map<RowKey, String> found = from.isEmpty()
+                ? Map.of()
+                : readRowHashes(connection, from, "", "TRUE", new ChunkRows.ByKeys(keys), keys.size());
+        if (found.isEmpty()) {
+            // If no sampled key is left, their partition may have been loaded with other keys.
+            return readRowHashes(connection, keys).isEmpty() ? Finding.UNCLEAR : judgeSameStorage(allRows);
+        }
+        List<TableSample.Row> inNewPartitions = sample.rows().stream()
+                .filter(row -> found.containsKey(RowKey.decode(row.key())))
+                .toList();
+        return judgeNewStorage(compareRows(connection, inNewPartitions));
+    }
 
-    private RowComparison compareRows(Connection connection, TableSample sample) throws SQLException {
+    private SampleComparison compareRows(Connection connection, List<TableSample.Row> sampled) throws SQLException {
         List<TableSample.Row> changed =
-                sample.rows().stream().filter(row -> !isWitness(row)).toList();
-        Map<RowKey, String> now = readRowHashes(
-                connection,
-                changed.stream().map(row -> RowKey.decode(row.key())).toList());
-        Map<RowKey, String> rest = readHashesOfOtherColumns(connection, changed);
-        int intact = 0;
-        int reverted = 0;
-        int replaced = 0;
-        boolean hasUntouchedRow = false;
+                sampled.stream().filter(row -> !isWitness(row)).toList();
+        Map<RowKey, String> hashes = readRowHashes(connection, decodeKeys(changed));
+        Map<RowKey, String> otherHashes = readHashesOfOtherColumns(connection, changed);
+        List<RowState> states = new ArrayList<>();
         for (TableSample.Row row : changed) {
             RowKey key = RowKey.decode(row.key());
-            String value = now.getOrDefault(key, DELETED);
+            String value = hashes.getOrDefault(key, DELETED);
             if (row.after().equals(value)) {
-                intact++;
-                hasUntouchedRow |= row.rest().equals(rest.getOrDefault(key, ""));
+                states.add(row.rest().equals(otherHashes.getOrDefault(key, "")) ? RowState.UNTOUCHED : RowState.KEPT);
             } else if (row.before().equals(value)) {
-                reverted++;
-            } else if (!value.equals(DELETED) && !samplesUnchangedRows()) {
-                // A third value in a row that is otherwise the same is the application's normal work.
-                boolean isSameRow = row.rest().equals(rest.get(key));
-                intact += isSameRow ? 1 : 0;
-                replaced += isSameRow ? 0 : 1;
+                states.add(RowState.REVERTED);
+            } else if (value.equals(DELETED) || samplesUnchangedRows()) {
+                states.add(RowState.MISSING);
+            } else {
+                states.add(row.rest().equals(otherHashes.get(key)) ? RowState.OVERWRITTEN : RowState.REPLACED);
             }
         }
-        boolean isMostlyIntact = changed.isEmpty() || (intact > 0 && reverted <= intact);
-        Finding loss = replaced > reverted ? Finding.UNCLEAR : Finding.RELOADED;
-        return new RowComparison(isMostlyIntact ? Finding.SAME_TABLE : loss, hasUntouchedRow, reverted > 0);
+        return new SampleComparison(List.copyOf(states));
+    }
+
+    private static List<RowKey> decodeKeys(List<TableSample.Row> rows) {
+        return rows.stream().map(row -> RowKey.decode(row.key())).toList();
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.freno.change.chunk.find.KeyListChunker;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.Dialect;
 import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
@@ -147,13 +148,16 @@ final class ResumeCheck {
         return Outcome.NEW_JOB;
     }
 
-    private static String describePossibleReload(ChangePlan plan, String evidence) {
-        String precaution = plan.repeatSafety().givesSameResult()
+    private static String describeRestartPrecaution(ChangePlan plan) {
+        return plan.isDelete() || plan.repeatSafety().givesSameResult()
                 ? ""
                 : ". First undo this job's remaining changes, or the new job makes them a second time";
+    }
+
+    private static String describePossibleReload(ChangePlan plan, String evidence) {
         return "the job continues at its checkpoint, although " + evidence
                 + ". That is right unless the table was emptied and loaded again. If it was, start at the first row:"
-                + " give the job another name with --name" + precaution + ".";
+                + " give the job another name with --name" + describeRestartPrecaution(plan) + ".";
     }
 
     private static JobStoppedException cannotResume(ChangePlan plan, SavedCheckpoint saved, String problem) {
@@ -166,7 +170,8 @@ final class ResumeCheck {
                 : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
                         + ") is above (" + RowKey.decode(at) + ")";
         return new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
-                + ". Nothing was changed now. To start at the first row, give the job another name with --name" + rest);
+                + ". Nothing was changed now. To start at the first row, give the job another name with --name"
+                + describeRestartPrecaution(plan) + rest);
     }
 
     /**
@@ -217,7 +222,7 @@ final class ResumeCheck {
         String now = dialect.tableStorageId(connection, plan.key().table());
         if (checkpoint.keyColumns().isEmpty() && !identity.isEmpty() && !now.isEmpty() && !identity.equals(now)) {
             return new ReloadEvidence(
-                    plan.isDelete() ? Finding.RELOADED : Finding.POSSIBLY_RELOADED,
+                    plan.isDelete() ? Finding.RELOADED : Finding.UNCLEAR,
                     table + " was emptied or rewritten since then");
         }
         KeyListMetadata list = checkpoint.list();
@@ -234,16 +239,32 @@ final class ResumeCheck {
                             + ", which seems to have been emptied and loaded again");
         }
         Finding finding = detector.examineSample(connection, checkpoint.sample());
-        String lostChanges = "its changes are no longer in " + table;
+        if (finding == Finding.UNCLEAR && !wouldSkipRows(connection, plan, checkpoint)) {
+            return ReloadEvidence.NONE;
+        }
+        String changedRows = "rows that it had processed in " + table + " have other values now, or are gone";
         String description =
                 switch (finding) {
                     case SAME_TABLE -> "";
-                    case POSSIBLY_RELOADED ->
-                        "rows that it had processed in " + table + " have other values now, or are gone";
-                    case RELOADED -> lostChanges + ", which seems to have been emptied and loaded again";
-                    case UNCLEAR -> lostChanges + ", which was either emptied and loaded again, or updated by others";
+                    case POSSIBLY_RELOADED -> changedRows;
+                    case RELOADED ->
+                        "its changes are no longer in " + table + ", which seems to have been emptied and loaded again";
+                    case UNCLEAR ->
+                        changedRows + ". Either the table or a partition was emptied and loaded again,"
+                                + " or your application has changed those rows";
                 };
         return new ReloadEvidence(finding, description);
+    }
+
+    /** Returns false if no row is left before the checkpoint, as after a purge, so that resuming is right in any case. */
+    private static boolean wouldSkipRows(Connection connection, ChangePlan plan, Checkpoint checkpoint)
+            throws SQLException {
+        String doneTo = checkpoint.position().doneTo();
+        if (doneTo == null || checkpoint.list() != null) {
+            return true;
+        }
+        Sql.Condition processed = plan.key().of("").chunkCondition(new ChunkRows.Range(null, RowKey.decode(doneTo)));
+        return Sql.countRowsUpToLimit(connection, plan.key().table(), processed, 1) > 0;
     }
 
     /**

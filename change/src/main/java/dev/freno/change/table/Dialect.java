@@ -179,6 +179,16 @@ public interface Dialect {
     /** Returns {@link TableStorage#UNKNOWN} if the server does not show the table's storage to this account. */
     TableStorage readTableStorage(Connection connection, String table) throws SQLException;
 
+    default TableStorage.Change compareStorage(TableStorage earlier, TableStorage current) {
+        return current.compareWith(earlier);
+    }
+
+    /**
+     * Returns a {@code FROM} item with the rows of the partitions that were added or replaced since an earlier reading.
+     * The item is the whole table if those partitions cannot be selected, and can be empty if there are none.
+     */
+    String selectNewPartitions(Connection connection, String table, TableStorage earlier) throws SQLException;
+
     /** Returns whether a rewrite that keeps {@link TableStorage#definition} may have copied rows into the table's storage. */
     default boolean mayHaveRowsOlderThanStorage(Connection connection, String table) throws SQLException {
         return false;

@@ -220,6 +220,16 @@ public final class MySqlDialect implements Dialect {
     }
 
     @Override
+    public TableStorage.Change compareStorage(TableStorage earlier, TableStorage current) {
+        return MySqlStorage.compare(earlier, current);
+    }
+
+    @Override
+    public String selectNewPartitions(Connection connection, String table, TableStorage earlier) throws SQLException {
+        return MySqlStorage.selectNewPartitions(connection, table, earlier);
+    }
+
+    @Override
     public TableStorage readTableStorage(Connection connection, String table) throws SQLException {
         return MySqlStorage.read(connection, table);
     }

@@ -4,6 +4,7 @@ import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -19,6 +20,10 @@ final class MySqlStorage {
                 FROM information_schema.tables WHERE table_schema = ? AND table_name = ?) AS definition
             FROM %s WHERE SUBSTRING_INDEX(name, '#', 1) = ?""";
 
+    private static final String NEW_PARTITIONS = """
+            SELECT SUBSTRING_INDEX(name, '#', -1) FROM %s
+            WHERE SUBSTRING_INDEX(name, '#', 1) = ? AND table_id NOT BETWEEN ? AND ?""";
+
     private static final String TABLES = "information_schema.innodb_sys_tables";
 
     /** From MySQL 8, {@code innodb_tables} opens each table of the server, and so waits for any other table's migration. */
@@ -29,18 +34,23 @@ final class MySqlStorage {
 
     private MySqlStorage() {}
 
+    /** The view that lists InnoDB's storage on a server, and a table's name in that view. */
+    private record InnoDbName(String view, String name) {}
+
+    private static InnoDbName findInnoDbName(Connection connection, String schema, String table) throws SQLException {
+        String version = Sql.queryString(connection, "SELECT VERSION()");
+        return version.contains("MariaDB") || version.startsWith("5.")
+                ? new InnoDbName(TABLES, toFileName(schema) + "/" + toFileName(table))
+                : new InnoDbName(TABLESPACES, schema + "/" + table);
+    }
+
     static TableStorage read(Connection connection, String table) throws SQLException {
         String schema = MySqlDialect.schemaOf(connection, table);
         String name = MySqlDialect.unqualifiedName(table);
-        String version = Sql.queryString(connection, "SELECT VERSION()");
-        boolean hasSysTables = version.contains("MariaDB") || version.startsWith("5.");
+        InnoDbName innoDb = findInnoDbName(connection, schema, name);
         try {
-            return TableStorage.fromQueryResult(Sql.queryRows(
-                    connection,
-                    STORAGE.replace("%s", hasSysTables ? TABLES : TABLESPACES),
-                    schema,
-                    name,
-                    hasSysTables ? toFileName(schema) + "/" + toFileName(name) : schema + "/" + name));
+            return TableStorage.fromQueryResult(
+                    Sql.queryRows(connection, STORAGE.replace("%s", innoDb.view()), schema, name, innoDb.name()));
         } catch (SQLException failed) {
             // A job must also run without PROCESS, and on a server with so many tables that the query times out.
             SqlFailure.Kind kind = SqlFailure.of(failed).kind();
@@ -49,6 +59,34 @@ final class MySqlStorage {
             }
             return TableStorage.UNKNOWN;
         }
+    }
+
+    /** A promoted replica has other ids for the same rows. */
+    static TableStorage.Change compare(TableStorage earlier, TableStorage current) {
+        return parseServerId(earlier).equals(parseServerId(current))
+                ? current.compareWith(earlier)
+                : TableStorage.Change.UNKNOWN;
+    }
+
+    private static String parseServerId(TableStorage storage) {
+        String[] fields = storage.definition().split("\\.", -1);
+        return fields.length < 2 ? "" : fields[fields.length - 2];
+    }
+
+    static String selectNewPartitions(Connection connection, String table, TableStorage earlier) throws SQLException {
+        InnoDbName innoDb = findInnoDbName(
+                connection, MySqlDialect.schemaOf(connection, table), MySqlDialect.unqualifiedName(table));
+        List<String> partitions = Sql.queryColumn(
+                connection,
+                NEW_PARTITIONS.replace("%s", innoDb.view()),
+                innoDb.name(),
+                earlier.lowestId(),
+                earlier.highestId());
+        if (partitions.isEmpty()) {
+            return "";
+        }
+        boolean hasEncodedName = partitions.stream().anyMatch(SPECIAL_CHARACTER.asPredicate());
+        return hasEncodedName ? table : table + " PARTITION (`" + String.join("`, `", partitions) + "`)";
     }
 
     /** Encodes {@code shop-eu} as InnoDB does. Accented letters have other codes, so their table's storage stays unknown. */

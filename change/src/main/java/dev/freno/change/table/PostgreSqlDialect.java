@@ -267,6 +267,11 @@ public final class PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public String selectNewPartitions(Connection connection, String table, TableStorage earlier) throws SQLException {
+        return PostgreSqlStorage.selectNewPartitions(connection, table, regclassName(table), earlier);
+    }
+
+    @Override
     public boolean mayHaveRowsOlderThanStorage(Connection connection, String table) throws SQLException {
         return PostgreSqlStorage.mayHaveOlderRows(connection, table, regclassName(table));
     }

@@ -27,14 +27,29 @@ final class PostgreSqlStorage {
 
     /**
      * {@code VACUUM FULL} and {@code CLUSTER} keep the {@code xmin} of each row, which is then older than the table's row
-     * in {@code pg_class}. The age of a very old row can be negative. Privileges on single columns do not cover {@code xmin}.
+     * in {@code pg_class}. The age of a very old row can be negative. A {@code GRANT} also renews the row in
+     * {@code pg_class}, so older rows do not rule out a {@code TRUNCATE}.
      */
     static boolean mayHaveOlderRows(Connection connection, String table, String regclass) throws SQLException {
-        String mayRead = "SELECT 1 WHERE has_table_privilege(to_regclass(?), 'SELECT')";
         String olderRow =
                 "SELECT 1 FROM (SELECT tableoid AS part, age(xmin) AS row_age FROM " + table + " LIMIT " + EXAMINED_ROWS
                         + ") r JOIN pg_class c ON c.oid = part WHERE row_age NOT BETWEEN 0 AND age(c.xmin) LIMIT 1";
-        return Sql.queryString(connection, mayRead, regclass).isEmpty()
+        return !mayReadSystemColumns(connection, regclass)
                 || !Sql.queryString(connection, olderRow).isEmpty();
+    }
+
+    static String selectNewPartitions(Connection connection, String table, String regclass, TableStorage earlier)
+            throws SQLException {
+        if (!mayReadSystemColumns(connection, regclass)) {
+            return table;
+        }
+        return "(SELECT * FROM " + table + " r WHERE (SELECT relfilenode::bigint FROM pg_class WHERE oid = r.tableoid)"
+                + " NOT BETWEEN " + earlier.lowestId() + " AND " + earlier.highestId() + ") new_partitions";
+    }
+
+    /** Privileges on single columns do not cover {@code xmin} and {@code tableoid}. */
+    private static boolean mayReadSystemColumns(Connection connection, String regclass) throws SQLException {
+        return !Sql.queryString(connection, "SELECT 1 WHERE has_table_privilege(to_regclass(?), 'SELECT')", regclass)
+                .isEmpty();
     }
 }

@@ -19,9 +19,9 @@ public record TableStorage(long lowestId, long highestId, String definition) {
         NONE,
         /** Some partitions were added, dropped or replaced. */
         PARTIAL,
-        /** The table and all its partitions have new data files without an {@code ALTER TABLE}, as after {@code TRUNCATE}. */
+        /** The table and all its partitions have other data files, as after {@code TRUNCATE} or {@code OPTIMIZE TABLE}. */
         REPLACED,
-        /** A reading is missing, or the table was altered or created again, with or without its rows. */
+        /** A reading is missing, or the readings come from servers that number their storage independently. */
         UNKNOWN
     }
 
@@ -37,13 +37,18 @@ public record TableStorage(long lowestId, long highestId, String definition) {
                 row.getOrDefault("definition", ""));
     }
 
-    public Change compareWith(TableStorage earlier) {
-        if (equals(UNKNOWN) || !definition.equals(earlier.definition)) {
+    Change compareWith(TableStorage earlier) {
+        if (equals(UNKNOWN) || earlier.equals(UNKNOWN)) {
             return Change.UNKNOWN;
         }
-        if (equals(earlier)) {
+        if (lowestId == earlier.lowestId && highestId == earlier.highestId) {
             return Change.NONE;
         }
-        return lowestId > earlier.highestId ? Change.REPLACED : Change.PARTIAL;
+        return lowestId > earlier.highestId || highestId < earlier.lowestId ? Change.REPLACED : Change.PARTIAL;
+    }
+
+    /** Returns whether the whole table has new storage, but was neither altered nor created again. */
+    public boolean isNewWithSameDefinition(TableStorage earlier) {
+        return lowestId > earlier.highestId && definition.equals(earlier.definition);
     }
 }

@@ -9,6 +9,7 @@ import dev.freno.change.sql.Sql;
 import dev.freno.change.task.ChangeTask;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,7 +86,7 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
 
     /** Regression: the job took the application's work for a reload, and flagged the rows again or was refused. */
     @ParameterizedTest
-    @CsvSource({"flag = 1, 0, true", "flag = 1, 50, true", "flag = flag + 1, 50, true"})
+    @CsvSource({"flag = 1, 0, true", "flag = 1, 50, false", "flag = flag + 1, 50, false"})
     void updateContinuesAfterItsRowsWereRestoredOrDeleted(String set, int deletedRows, boolean warns)
             throws SQLException {
         createFlags(true);
@@ -95,6 +96,21 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
 
         assertThat(finishAndReturnWarning(createJob(task)).isEmpty()).isEqualTo(!warns);
         assertOnlyRowsAfterTheCheckpointHaveFlags();
+    }
+
+    /** Regression: the job warned of a reload after the application had purged or updated the copied rows. */
+    @ParameterizedTest
+    @ValueSource(strings = {"DELETE FROM flags WHERE id <= 50", "UPDATE flags SET flag = 7"})
+    void copyContinuesWithoutAWarningAfterWritesToItsSource(String write) throws SQLException {
+        createFlags(false);
+        executeSql("CREATE TABLE copies (id INT, flag INT)");
+        ChangeTask copy =
+                new ChangeTask.Statements("flags", List.of("INSERT INTO copies SELECT * FROM flags WHERE {chunk}"));
+        runOneChunk(createJob(copy));
+        executeSql(write);
+
+        assertThat(finishAndReturnWarning(createJob(copy))).isEmpty();
+        assertThat(countRows("copies")).isEqualTo(300);
     }
 
     @Test

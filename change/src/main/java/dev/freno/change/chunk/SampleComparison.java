@@ -37,6 +37,10 @@ record SampleComparison(List<RowState> rows) {
         return countKeptChanges() == rows.size();
     }
 
+    boolean areAllRowsMissing() {
+        return count(RowState.MISSING) == rows.size();
+    }
+
     boolean isMostlyIntact() {
         int intact = countKeptChanges() + count(RowState.OVERWRITTEN);
         return rows.isEmpty() || (intact > 0 && count(RowState.REVERTED) <= intact);

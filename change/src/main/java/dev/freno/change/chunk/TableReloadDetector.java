@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The job is a delete, and its PostgreSQL table without partitions was emptied with {@code DELETE}.
+ *   <li>The table was emptied with {@code DELETE}, and is the source of a copy, or was loaded with other keys.
  *   <li>The sampled rows of an update have neither their old nor their new values, and are otherwise unchanged.
  *       Unless the server shows new storage, freno takes that for the work of your application.
  *   <li>Only some partitions were reloaded, and they hold none of the sampled keys.
@@ -304,9 +305,9 @@ public final class TableReloadDetector {
         return rows.count(RowState.REPLACED) > rows.count(RowState.REVERTED) ? Finding.UNCLEAR : Finding.RELOADED;
     }
 
-    /** {@code DELETE} empties a table without replacing its storage. */
+    /** {@code DELETE} empties a table without replacing its storage. Rows that have not come back were only purged. */
     private static Finding judgeSameStorage(SampleComparison rows) {
-        return rows.looksLikeNewLoad() ? Finding.POSSIBLY_RELOADED : Finding.SAME_TABLE;
+        return rows.looksLikeNewLoad() && !rows.areAllRowsMissing() ? Finding.POSSIBLY_RELOADED : Finding.SAME_TABLE;
     }
 
     private static Finding judgeNewStorage(SampleComparison rows) {

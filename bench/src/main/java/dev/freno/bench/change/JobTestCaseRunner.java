@@ -56,7 +56,6 @@ final class JobTestCaseRunner implements TestCaseRun {
     private int interruptions;
     private boolean othersHaveWritten;
     private JobOutcome outcome = JobOutcome.DONE;
-    private String nameAtReload = "";
     private String refusal = "";
     private Optional<String> keptRowsStatement = Optional.empty();
 
@@ -247,10 +246,7 @@ final class JobTestCaseRunner implements TestCaseRun {
         }
         switch (progress) {
             case JobStepResult.Running _ -> {
-                if (jobName.equals(nameAtReload) && run.engine.warnsOfReload()) {
-                    closeJobProcess(run);
-                    startUnderNewName(run);
-                } else if (run.diesAtFault && run.network.faultCount() > faultsBefore && run.engine.isSafeToRerun()) {
+                if (run.diesAtFault && run.network.faultCount() > faultsBefore && run.engine.isSafeToRerun()) {
                     played.add(JobDisturbance.KILL);
                     stopAndResume(run, run.account);
                 }
@@ -402,16 +398,9 @@ final class JobTestCaseRunner implements TestCaseRun {
             database.execute(inserts);
         }
         story.add("run " + run.number + " is stopped; orders is truncated and loaded again");
-        nameAtReload = jobName;
         othersHaveWritten = true;
         check.recordConcurrentWrites();
         check.recordRowsThatMustChange();
-        running.add(new SimulatedJobProcess(run.account, run.tenant));
-    }
-
-    /** Follows the advice of the error or the warning that a job prints after a reload. */
-    private void startUnderNewName(SimulatedJobProcess run) {
-        jobName += "+";
         running.add(new SimulatedJobProcess(run.account, run.tenant));
     }
 
@@ -472,7 +461,8 @@ final class JobTestCaseRunner implements TestCaseRun {
         if (isOwnMessage
                 && played.contains(JobDisturbance.RELOAD)
                 && StepwiseJobRunner.errorSuggestsNewJobName(message)) {
-            startUnderNewName(run);
+            jobName += "+";
+            running.add(new SimulatedJobProcess(run.account, run.tenant));
             return;
         }
         boolean hasChangedRows = run.ownCounts.values().stream().anyMatch(count -> count > 0);

@@ -47,7 +47,6 @@ final class StepwiseJobRunner implements AutoCloseable {
     private boolean hasResumed;
     private boolean hasWorked;
     private boolean omitsNewMatches;
-    private String reloadWarning = "";
     private int failures;
 
     /**
@@ -140,7 +139,6 @@ final class StepwiseJobRunner implements AutoCloseable {
                     switch (step) {
                         case StepResult.JobReady ready -> {
                             wasAccepted = true;
-                            reloadWarning = ready.reloadWarning();
                             afterStop = ready.restartBehavior();
                             hasResumed |= startedJobs == 1 && !ready.savedAt().isEmpty();
                             yield ready.isDone() ? onJobFinished(ready.tables()) : "ready, " + afterStop;
@@ -210,11 +208,6 @@ final class StepwiseJobRunner implements AutoCloseable {
     /** Returns true if the command reports that it has not examined all rows. */
     boolean omitsNewMatches() {
         return omitsNewMatches;
-    }
-
-    /** Returns true if the job has resumed with the advice to start anew if its table was reloaded. */
-    boolean warnsOfReload() {
-        return errorSuggestsNewJobName(reloadWarning);
     }
 
     static boolean errorSuggestsNewJobName(String message) {

@@ -528,6 +528,24 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 .contains("even the smallest chunk", "items (order_id) refers to ", "orders without an index");
     }
 
+    /** The server counts no row whose trigger returns NULL, although the trigger has written. */
+    @Test
+    void updateWhoseTriggerHasWrittenResumesAlthoughItsRowCountIsZero() throws SQLException {
+        executeSql(
+                "CREATE TABLE flags (id INT PRIMARY KEY, flag INT)",
+                "INSERT INTO flags SELECT n, 0 FROM numbers WHERE n <= 300",
+                "CREATE TABLE requests (id INT)",
+                "CREATE FUNCTION request() RETURNS trigger LANGUAGE plpgsql"
+                        + " AS $$ BEGIN INSERT INTO requests VALUES (NEW.id); RETURN NULL; END $$",
+                "CREATE TRIGGER request BEFORE UPDATE ON flags FOR EACH ROW EXECUTE FUNCTION request()");
+        ChangeTask task = new ChangeTask.Update("flags", "flag = 1", "true");
+        assertThat(runOneChunk(createJob(task)).changed()).isZero();
+
+        runToEnd(createJob(task));
+
+        assertThat(countRows("requests")).isEqualTo(300);
+    }
+
     /** Regression: the resumed job updated the rows without a name endlessly, because their slug stays NULL. */
     @Test
     void updateOfAKeylessTableEndsWithANewKeyAlthoughRowsStillMatch() throws SQLException {

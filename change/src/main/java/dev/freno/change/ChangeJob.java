@@ -305,9 +305,9 @@ public final class ChangeJob implements AutoCloseable {
         return context.touchedKeys().describe();
     }
 
-    /** Returns whether a unique key identifies the rows of the table that the job splits into chunks. */
-    public boolean hasUniqueKey() {
-        return plan().key().isUnique();
+    /** Returns whether one of the job's tables lacks a key, so that a replica may scan that table for each changed row. */
+    public boolean hasKeylessTable() {
+        return plan().hasKeylessTable();
     }
 
     /** Returns whether the job deletes the rows that match a condition, without copying them to an archive. */

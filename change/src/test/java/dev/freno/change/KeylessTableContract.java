@@ -38,6 +38,45 @@ interface KeylessTableContract {
         assertThat(db.countRows("links WHERE hits = 1")).isEqualTo(1_000);
     }
 
+    /** Regression: only the chunked table was examined, so a purge of keyless children put a replica 23 s behind. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            UNIQUE (note)      | true  | DELETE FROM tags WHERE post IN (SELECT id FROM posts WHERE {chunk})
+            UNIQUE (post, note)| true  | UPDATE tags SET hits = 1 WHERE post IN (SELECT id FROM posts WHERE {chunk})
+            UNIQUE (post)      | false | DELETE FROM tags WHERE post IN (SELECT id FROM posts WHERE {chunk})
+            PRIMARY KEY (post) | false | UPDATE tags SET hits = 1 WHERE post IN (SELECT id FROM posts WHERE {chunk})
+            UNIQUE (note)      | false | INSERT INTO tags (post) SELECT id FROM posts WHERE {chunk}
+            """)
+    default void jobReportsAnotherTableWithoutAKeyUnlessItOnlyInsertsThere(
+            String index, boolean isKeyless, String first) throws SQLException {
+        createPostsAndTags(index);
+        ChangeJob job = database()
+                .createJob(new ChangeTask.Statements(null, List.of(first, "DELETE FROM posts WHERE {chunk}")));
+        runOneChunk(job);
+
+        assertThat(job.hasKeylessTable()).isEqualTo(isKeyless);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESTRICT, true, true", "CASCADE, false, true", "RESTRICT, false, false"})
+    default void jobReportsAKeylessChildTableOnlyIfItDeletesChildren(
+            String action, boolean childrenFirst, boolean isKeyless) throws SQLException {
+        ConcurrentWritesFixture db = database();
+        createPostsAndTags("UNIQUE (post, note), FOREIGN KEY (post) REFERENCES posts (id) ON DELETE " + action);
+        ChangeJob job = db.createJob(new ChangeTask.Delete("posts", "id < 500", null), db::connect, childrenFirst);
+        runOneChunk(job);
+
+        assertThat(job.hasKeylessTable()).isEqualTo(isKeyless);
+    }
+
+    private void createPostsAndTags(String constraintsOfTags) throws SQLException {
+        database()
+                .executeSql(
+                        "CREATE TABLE posts (id INT PRIMARY KEY)",
+                        "INSERT INTO posts SELECT n FROM numbers",
+                        "CREATE TABLE tags (post INT NOT NULL, note INT, hits INT, " + constraintsOfTags + ")");
+    }
+
     /** Creates 2,000 rows, of which the 1,500 with a clock below 751 are old. Each row exists twice. */
     private void createSamples(String index) throws SQLException {
         String rows = "INSERT INTO samples SELECT NULLIF(n % 5, 0), n, 'same', NULLIF(n % 3, 0) FROM numbers";

@@ -114,6 +114,9 @@ public interface Catalog {
         return List.of();
     }
 
+    /** Whether a table has a primary key, or a unique index whose columns are all {@code NOT NULL}. */
+    boolean hasKey(TableId table) throws SQLException;
+
     /** Returns the foreign keys that reference the given table, including self-references. */
     List<ForeignKey> foreignKeysTo(String table) throws SQLException;
 

@@ -468,6 +468,15 @@ final class MySqlCatalog implements Catalog {
     }
 
     @Override
+    public boolean hasKey(TableId table) throws SQLException {
+        String select = "SELECT index_name FROM information_schema.statistics"
+                + " WHERE table_schema = ? AND table_name = ? AND non_unique = 0"
+                + " GROUP BY index_name HAVING COUNT(CASE WHEN nullable = 'YES' THEN 1 END) = 0";
+        return !queries.rows(select, schemaOf(table.name()), MySqlDialect.unqualifiedName(table.name()))
+                .isEmpty();
+    }
+
+    @Override
     public boolean referencesUniqueKey(ForeignKey key) throws SQLException {
         String select = "SELECT index_name AS name, column_name AS col FROM information_schema.statistics"
                 + " WHERE table_schema = ? AND table_name = ? AND non_unique = 0";

@@ -85,6 +85,11 @@ final class PostgreSqlCatalog implements Catalog {
               SELECT 1 FROM pg_index WHERE indrelid = conrelid AND indisvalid
                 AND (indkey::int2[])[0:cardinality(conkey) - 1] @> conkey)""";
 
+    private static final String KEYS = """
+            SELECT 1 FROM pg_index WHERE indrelid = CAST(? AS oid) AND indisunique AND indisvalid
+              AND indpred IS NULL AND indexprs IS NULL AND NOT EXISTS (SELECT 1 FROM pg_attribute
+                WHERE attrelid = indrelid AND attnum = ANY ((indkey::int2[])[0:indnkeyatts - 1]) AND NOT attnotnull)""";
+
     private final Connection connection;
     private final CatalogQueries queries;
     private final PostgreSqlTableQueries tableQueries;
@@ -237,6 +242,11 @@ final class PostgreSqlCatalog implements Catalog {
     @Override
     public boolean mayLockRows(TableId table) throws SQLException {
         return !tableQueries.rows(MAY_LOCK_ROWS, oidOf(table.name())).isEmpty();
+    }
+
+    @Override
+    public boolean hasKey(TableId table) throws SQLException {
+        return !tableQueries.rows(KEYS, oidOf(table.name())).isEmpty();
     }
 
     private static ReferentialAction parseReferentialAction(String letter) {

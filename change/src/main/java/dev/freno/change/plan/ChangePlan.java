@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param statements the statements that are executed for each chunk, including the user's condition
  * @param tables for each statement, the table that the statement writes to
  * @param readsOtherRows whether the condition or the new values depend on other rows than the changed or copied row
+ * @param hasKeylessTable whether the chunked table lacks a key, or any table in which the job updates or deletes rows
  * @param planWithKeyList the plan to use instead if a chunk shows that an unknown trigger changes which rows match; null
  *     if there is no such trigger, or if a key list is impossible
  */
@@ -40,6 +41,7 @@ public record ChangePlan(
         Copying copying,
         RepeatSafety repeatSafety,
         boolean readsOtherRows,
+        boolean hasKeylessTable,
         FiredTriggers triggers,
         @Nullable ChangePlan planWithKeyList) {
 
@@ -101,7 +103,17 @@ public record ChangePlan(
     public ChangePlan withKey(TableKey otherKey) {
         ChangePlan listing = planWithKeyList == null ? null : planWithKeyList.withKey(otherKey);
         return new ChangePlan(
-                job, otherKey, statements, tables, kind, copying, repeatSafety, readsOtherRows, triggers, listing);
+                job,
+                otherKey,
+                statements,
+                tables,
+                kind,
+                copying,
+                repeatSafety,
+                readsOtherRows,
+                hasKeylessTable,
+                triggers,
+                listing);
     }
 
     /** Whether the job can safely restart from the first row, because it has deleted the rows that it has processed. */

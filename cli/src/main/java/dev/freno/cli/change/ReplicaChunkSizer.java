@@ -48,7 +48,7 @@ final class ReplicaChunkSizer implements ThrottleListener {
     void recordStep(ChangeJob current, StepResult step) {
         if (step instanceof StepResult.JobReady ready) {
             job = current;
-            protection = new ReplicaProtection(threshold, current.hasUniqueKey(), hasTurns);
+            protection = new ReplicaProtection(threshold, !current.hasKeylessTable(), hasTurns);
             changedRows = RowRateLimit.countRows(ready.tables());
             rowsPerChange = Double.POSITIVE_INFINITY;
         } else if (step instanceof StepResult.ChunkDone chunk) {

@@ -1,6 +1,8 @@
 package dev.freno.change.plan.planner;
 
+import dev.freno.change.catalog.Catalog.TriggerEvent;
 import dev.freno.change.catalog.ForeignKey;
+import dev.freno.change.catalog.TableId;
 import dev.freno.change.family.ChildTableTree;
 import dev.freno.change.plan.ArchiveMoveForeignKeys;
 import dev.freno.change.plan.ChangePlan;
@@ -159,8 +161,24 @@ public final class JobPlanner {
                 job.copying(),
                 repeatSafety,
                 effects.readsOtherRows(),
+                hasKeylessTable(effects),
                 FiredTriggers.of(job, effects, counters),
                 planWithKeyList);
+    }
+
+    /** Inserts do not count, because a replica need not search for their rows. A view counts by its underlying tables. */
+    private boolean hasKeylessTable(JobEffects effects) throws SQLException {
+        for (Write write : effects.writes()) {
+            TableId table = write.table();
+            if (table != null
+                    && table.kind() == TableId.Kind.TABLE
+                    && !table.equals(effects.table())
+                    && write.event() != TriggerEvent.INSERT
+                    && !planning.catalog().hasKey(table)) {
+                return true;
+            }
+        }
+        return !planning.key().isUnique();
     }
 
     private ChangeWithWhereClause describeRows(JobChecks.Findings findings, JobEffects effects) throws SQLException {
@@ -231,6 +249,7 @@ public final class JobPlanner {
                 plan.copying(),
                 plan.repeatSafety(),
                 plan.readsOtherRows(),
+                plan.hasKeylessTable(),
                 plan.triggers(),
                 plan.planWithKeyList());
     }

@@ -138,4 +138,9 @@ final class FakeCatalog implements Catalog {
     public boolean hasRestrictingSelfReference(String table) {
         return false;
     }
+
+    @Override
+    public boolean hasKey(TableId table) {
+        return true;
+    }
 }

@@ -25,8 +25,7 @@ final class ReplicaChunkSizer implements ThrottleListener {
     private final AtomicLong waitedNanos = new AtomicLong();
 
     private final double threshold;
-    private final boolean hasTurns;
-    private ReplicaProtection protection;
+    private final ReplicaProtection protection;
     private @Nullable ChangeJob job;
     private long changedRows;
     private int chunkRows;
@@ -41,14 +40,13 @@ final class ReplicaChunkSizer implements ThrottleListener {
     ReplicaChunkSizer(@Nullable WatchedDatabase node, ChangeSettings.ThrottleOptions options) {
         this.lagReader = node == null || !node.hasReplicas() ? null : node.lagReader();
         this.threshold = options.maxLag().toNanos() / 1e9;
-        this.hasTurns = options.maxBusy() == null;
-        this.protection = new ReplicaProtection(threshold, true, hasTurns);
+        this.protection = new ReplicaProtection(threshold, options.maxBusy() == null);
     }
 
     void recordStep(ChangeJob current, StepResult step) {
         if (step instanceof StepResult.JobReady ready) {
             job = current;
-            protection = new ReplicaProtection(threshold, !current.hasKeylessTable(), hasTurns);
+            protection.startStatement(current.hasKeylessTable(), nowSeconds());
             changedRows = RowRateLimit.countRows(ready.tables());
             rowsPerChange = Double.POSITIVE_INFINITY;
         } else if (step instanceof StepResult.ChunkDone chunk) {

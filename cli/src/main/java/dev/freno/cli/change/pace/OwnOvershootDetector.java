@@ -2,7 +2,6 @@ package dev.freno.cli.change.pace;
 
 import dev.freno.cli.change.pace.UnappliedChunks.Chunk;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 
@@ -33,6 +32,9 @@ final class OwnOvershootDetector {
         static final Peak NONE = new Peak(0, Double.NEGATIVE_INFINITY);
     }
 
+    /** @param committedAt when the first of the measured chunks was committed */
+    private record Speed(double rowsPerSecond, double committedAt) {}
+
     /** What a reading of the lag has shown. */
     enum Finding {
         NOTHING,
@@ -43,8 +45,10 @@ final class OwnOvershootDetector {
 
     private final double threshold;
     private final UnappliedChunks unapplied = new UnappliedChunks();
-    private final Deque<Double> speeds = new ArrayDeque<>();
+    private final Deque<Speed> speeds = new ArrayDeque<>();
     private double appliedAt = Double.NEGATIVE_INFINITY;
+    private double statementStartedAt = Double.NEGATIVE_INFINITY;
+    private double lowestDelay = Double.POSITIVE_INFINITY;
     private double provenSpeed;
 
     // The highest lag, and the most queued rows, of the current overshoot; 0 if there is none.
@@ -61,6 +65,12 @@ final class OwnOvershootDetector {
         this.threshold = threshold;
     }
 
+    /** Earlier chunks still count for an overshoot, but their speed does not apply to the new statement's rows. */
+    void startStatement(double now) {
+        statementStartedAt = now;
+        provenSpeed = 0;
+    }
+
     void recordChunk(long changedRows, double now) {
         unapplied.add(changedRows, now);
     }
@@ -73,14 +83,27 @@ final class OwnOvershootDetector {
         return isInOvershoot() || unapplied.countChunks() > 0;
     }
 
-    /** Returns the replicas' best recent speed in rows a second. Is known after {@link Finding#OWN_OVERSHOOT}. */
+    /** Returns the replicas' best recent speed with the current statement, in rows a second; 0 if it is unknown. */
     double bestSpeed() {
-        return Collections.max(speeds);
+        return bestSpeedSince(statementStartedAt);
+    }
+
+    private double bestSpeedSince(double instant) {
+        return speeds.stream()
+                .filter(speed -> speed.committedAt() > instant)
+                .mapToDouble(Speed::rowsPerSecond)
+                .max()
+                .orElse(0);
     }
 
     /** Returns the rows a second that the replicas have at least reached with the chunks that they have applied last. */
     double provenSpeed() {
         return provenSpeed;
+    }
+
+    /** Returns the shortest time from the commit of a chunk until it was found applied. */
+    double lowestDelay() {
+        return lowestDelay;
     }
 
     /** Judges an overshoot at its end, when the replicas have shown how fast they apply the queued chunks. */
@@ -103,11 +126,13 @@ final class OwnOvershootDetector {
 
     private void recordSpeed(List<Chunk> applied, double now) {
         double rows = applied.stream().mapToDouble(Chunk::rows).sum();
-        double delay = now - applied.getFirst().committedAt();
+        double committedAt = applied.getFirst().committedAt();
+        double delay = now - committedAt;
         double time = Math.min(delay, now - appliedAt);
-        provenSpeed = rows / delay;
+        provenSpeed = committedAt > statementStartedAt ? rows / delay : 0;
+        lowestDelay = Math.min(lowestDelay, now - applied.getLast().committedAt());
         appliedAt = now;
-        speeds.add(rows / Math.max(UnappliedChunks.RESOLUTION, time));
+        speeds.add(new Speed(rows / Math.max(UnappliedChunks.RESOLUTION, time), committedAt));
         if (speeds.size() > REMEMBERED_SPEEDS) {
             speeds.remove();
         }
@@ -122,7 +147,7 @@ final class OwnOvershootDetector {
         }
         boolean isUnavoidable = beganAt < unavoidable.validUntil() && SIMILAR_LAG * peakLag < unavoidable.lag();
         double allowedTime = speeds.size() < REMEMBERED_SPEEDS ? EARLY_MARGIN * threshold : threshold;
-        if (speeds.isEmpty() || peakRows <= allowedTime * bestSpeed() || isUnavoidable) {
+        if (speeds.isEmpty() || peakRows <= allowedTime * bestSpeedSince(Double.NEGATIVE_INFINITY) || isUnavoidable) {
             return Finding.NOTHING;
         }
         own = new Peak(peakLag, now + THRESHOLDS_OF_TRIAL * threshold);

@@ -66,7 +66,7 @@ public final class ReplicaChunkLimit {
     /** How long a chunk takes whatever its size, because of stalls or other writers. */
     private double timeOfOthers;
 
-    ReplicaChunkLimit(double lagThreshold) {
+    private ReplicaChunkLimit(double lagThreshold) {
         this.threshold = Math.max(lagThreshold, LOWEST_THRESHOLD);
         this.limit = FIRST_ROWS * Math.max(1, threshold);
     }
@@ -76,6 +76,22 @@ public final class ReplicaChunkLimit {
         started.limit = FEWEST_ROWS;
         started.allowSpeed(rowsPerSecond);
         return started;
+    }
+
+    /**
+     * Creates the limit for a new statement. Its first chunks queue behind those of the earlier statements, and that wait must
+     * not be taken for the replica's distance.
+     *
+     * @param lowestDelay the shortest time from the commit of an earlier chunk until the replicas had applied it
+     */
+    static ReplicaChunkLimit forStatement(double lowestDelay, double lagThreshold) {
+        ReplicaChunkLimit started = new ReplicaChunkLimit(lagThreshold);
+        started.lowestDelay = lowestDelay;
+        return started;
+    }
+
+    double lowestDelay() {
+        return lowestDelay;
     }
 
     /** Raises the limit to a speed that the replicas have shown. The limit never falls below that speed again. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,14 +23,24 @@ class ReplicaChunkLimitTest {
     private record Commit(double at, double appliedAt) {}
 
     private final Deque<Commit> inFlight = new ArrayDeque<>();
-    private ReplicaProtection protection = new ReplicaProtection(1, false, true);
+    private ReplicaProtection protection = new ReplicaProtection(1, true);
     private int turnsInFlight = Integer.MAX_VALUE;
     private double timePerRow = PRIMARY_TIME_PER_ROW;
     private double distance;
     private double timeOfOtherWriters;
     private double now;
     private double replicaBusyUntil;
-    private long rows = 100;
+    private long rows;
+
+    @BeforeEach
+    void useTableWithoutKey() {
+        startStatement(true);
+    }
+
+    private void startStatement(boolean hasKeylessTable) {
+        protection.startStatement(hasKeylessTable, now);
+        rows = 100;
+    }
 
     /** Returns the longest delay of a chunk. */
     private double runChunks(int chunks) {
@@ -67,7 +79,7 @@ class ReplicaChunkLimitTest {
     }
 
     private void useTableWithKey(int turns) {
-        protection = new ReplicaProtection(1, true, true);
+        startStatement(false);
         turnsInFlight = turns;
     }
 
@@ -163,10 +175,48 @@ class ReplicaChunkLimitTest {
         assertThat(rows * timePerRow).isBetween(0.15, 0.45);
     }
 
+    /** Regression: each of five statements overshot, because the limit ended with its statement. */
+    @ParameterizedTest
+    @CsvSource({"0.0005, 0.0005", "0.0002, 0.002", "0.002, 0.0002"})
+    void statementsAfterAnOvershootAreLimitedFromTheirStart(double firstTimePerRow, double laterTimePerRow) {
+        useTableWithKey(4);
+        timePerRow = firstTimePerRow;
+        assertThat(runChunks(30)).isGreaterThan(1.5);
+
+        timePerRow = laterTimePerRow;
+        for (boolean hasKeylessTable : List.of(false, true, false)) {
+            startStatement(hasKeylessTable);
+            assertThat(runChunks(100)).isLessThan(1.2);
+            assertThat(rows * timePerRow).isBetween(0.15, 0.45);
+        }
+    }
+
+    @Test
+    void overshootThatEndsAfterItsStatementLimitsTheLaterStatements() {
+        useTableWithKey(4);
+        timePerRow = 0.002;
+        assertThat(runChunks(4)).isGreaterThan(1.5);
+        assertThat(protection.limit()).isNull();
+        startStatement(false);
+        runChunks(4);
+
+        startStatement(false);
+        assertThat(runChunks(100)).isLessThan(1.2);
+    }
+
+    @Test
+    void statementWithKeysHasNoLimitAfterAKeylessOne() {
+        timePerRow = 0.0005;
+        runChunks(100);
+        startStatement(false);
+        assertThat(protection.limit()).isNull();
+    }
+
     /** Regression: with --max-busy, which turns off turns, a slow replica fell 14 s behind. */
     @Test
     void jobWithoutTurnsIsLimitedFromItsFirstChunk() {
-        protection = new ReplicaProtection(1, true, false);
+        protection = new ReplicaProtection(1, false);
+        startStatement(false);
         timePerRow = 0.0005;
         assertThat(runChunks(100)).isLessThan(1);
     }
@@ -178,6 +228,9 @@ class ReplicaChunkLimitTest {
         distance = 2;
         runChunks(30);
         assertThat(rows).isEqualTo(FULL_CHUNK);
+
+        startStatement(false);
+        assertThat(protection.limit()).isNull();
     }
 
     @Test

@@ -225,7 +225,7 @@ class ChangePostgresIT {
     }
 
     @Test
-    void jobWithLowPriorityAsksForEachTurnWithThatPriority(@TempDir Path directory) {
+    void eachRequestForATurnStatesThePriorityAndThatTheJobPacesItself(@TempDir Path directory) {
         try (FakeFreno freno =
                         FakeFreno.ofThisImplementation().respondToCheck("change", "postgresql/main1", 200, 0.1, 1, "");
                 FrenoProcess job = change(
@@ -240,7 +240,7 @@ class ChangePostgresIT {
             assertThat(freno.receivedReadRequests())
                     .filteredOn(request -> request.contains("worker="))
                     .isNotEmpty()
-                    .allMatch(request -> request.contains("p=low"));
+                    .allMatch(request -> request.contains("p=low") && request.contains("self-paced"));
         }
     }
 

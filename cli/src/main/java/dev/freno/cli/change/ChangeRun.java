@@ -253,9 +253,8 @@ public final class ChangeRun {
         Freno freno = dryRunRows == null
                 ? client.withListener(tracker).withListener(chunkSizer)
                 : client.withListener(tracker).withListener(new FirstThrottleReasonPrinter());
-        Throttler throttler = change.throttling().isLowPriority()
-                ? freno.throttler(app, store).withLowPriority()
-                : freno.throttler(app, store);
+        Throttler normal = node == null ? freno.throttler(app, store).asSelfPaced() : freno.throttler(app, store);
+        Throttler throttler = change.throttling().isLowPriority() ? normal.withLowPriority() : normal;
         JobDatabase target = JobDatabase.of(database);
         schema = target.sessionKind().readCurrentSchema(session);
         try (ProgressTimer timer = new ProgressTimer(view, tracker);

@@ -25,6 +25,10 @@ record CheckRequest(String app, String store, String pathAndQuery, String worker
         return new CheckRequest(app, store, pathAndQuery, id);
     }
 
+    CheckRequest asSelfPaced() {
+        return new CheckRequest(app, store, addParameter(pathAndQuery, "self-paced"), worker);
+    }
+
     CheckRequest asPlainCheck() {
         return forWorker("");
     }

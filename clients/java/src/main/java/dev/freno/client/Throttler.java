@@ -36,8 +36,8 @@ public final class Throttler {
     private final ChunkPacer pace = new ChunkPacer();
     private final ThreadLocal<Long> permittedNanos = new ThreadLocal<>();
 
-    private record Options(boolean lowPriority, boolean paced, Duration longestWait) {
-        static final Options DEFAULT = new Options(false, true, FOREVER);
+    private record Options(boolean lowPriority, boolean paced, boolean selfPaced, Duration longestWait) {
+        static final Options DEFAULT = new Options(false, true, false, FOREVER);
     }
 
     /** The callback that processes one chunk of items for {@link Throttler#forEachChunk}. */
@@ -67,6 +67,7 @@ public final class Throttler {
         this.options = options;
         this.storeChecks = stores.stream()
                 .map(store -> CheckRequest.forWrite(app, store, options.lowPriority()))
+                .map(check -> options.selfPaced() ? check.asSelfPaced() : check)
                 .distinct()
                 .map(freno::getOrCreateChecks)
                 .toList();
@@ -74,7 +75,7 @@ public final class Throttler {
 
     /** Returns a low-priority throttler, which is held back while normal-priority apps wait for the same store. */
     public Throttler withLowPriority() {
-        return withOptions(new Options(true, options.paced(), options.longestWait()));
+        return withOptions(new Options(true, options.paced(), options.selfPaced(), options.longestWait()));
     }
 
     /**
@@ -84,7 +85,7 @@ public final class Throttler {
      * without this option.
      */
     public Throttler withoutPace() {
-        return withOptions(new Options(options.lowPriority(), false, options.longestWait()));
+        return withOptions(new Options(options.lowPriority(), false, options.selfPaced(), options.longestWait()));
     }
 
     /**
@@ -95,7 +96,16 @@ public final class Throttler {
         if (longestWait.isNegative() || longestWait.compareTo(FOREVER) > 0) {
             throw new IllegalArgumentException("the longest wait is negative or too long: " + longestWait);
         }
-        return withOptions(new Options(options.lowPriority(), options.paced(), longestWait));
+        return withOptions(new Options(options.lowPriority(), options.paced(), options.selfPaced(), longestWait));
+    }
+
+    /**
+     * Returns a throttler for a job that watches the primary and pauses for the application by itself, as
+     * {@code freno change} does. In a store without a capacity, a rise of the primary's sessions then leaves the job one
+     * turn at a time.
+     */
+    public Throttler asSelfPaced() {
+        return withOptions(new Options(options.lowPriority(), options.paced(), true, options.longestWait()));
     }
 
     private Throttler withOptions(Options other) {

@@ -23,6 +23,8 @@ import dev.freno.core.store.TurnSettings;
 import dev.freno.core.time.Moment;
 import dev.freno.core.turn.TurnLimit;
 import dev.freno.server.CapturedLog;
+import dev.freno.server.http.check.CheckUrlParser;
+import dev.freno.server.http.wire.RequestRejectedException;
 import dev.freno.server.stores.check.CheckOptions;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
@@ -43,6 +45,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests checks that ask for turns, with a simulated clock. A replica applies writes only when a test says so. */
@@ -472,5 +475,29 @@ class TurnChecksTest {
         assertThat(second).isNotDone();
         keepPrimaryFull(required, 200);
         assertGranted(second);
+    }
+
+    /** Regression: with --app, freno change was held beside a backup, although the job pauses for the application by itself. */
+    @ParameterizedTest
+    @CsvSource({
+        "archiver, &self-paced, 0, true",
+        "change:7f3a12, '', 0, true",
+        "archiver, '', 0, false",
+        "archiver, &self-paced, 4, false"
+    })
+    void onlyASelfPacedJobWithoutACapacityKeepsItsTurnsDuringASurge(
+            String app, String parameter, int capacity, boolean keepsTurns) throws RequestRejectedException {
+        store.turns().setCapacity(capacity);
+        for (int count = 0; count < 200; count++) {
+            advance(50);
+            store.turns().recordActiveSessions(count < 180 ? 0 : 8, 0, 0, now.nanos());
+        }
+        CheckRequest check = CheckRequest.forWriteCheck(app, "mysql", "main1");
+        CheckOptions options =
+                CheckUrlParser.parseOptions("/check/" + app + "/mysql/main1?worker=w1&wait=3s" + parameter);
+        assertGranted(send(check, options));
+        advance(50);
+
+        assertThat(send(check, options).isDone()).isEqualTo(keepsTurns);
     }
 }

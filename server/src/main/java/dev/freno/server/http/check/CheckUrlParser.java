@@ -23,6 +23,7 @@ public final class CheckUrlParser {
     private static final String LOAD = "load";
     private static final String WORKER = "worker";
     private static final String DONE = "done";
+    private static final String SELF_PACED = "self-paced";
 
     private CheckUrlParser() {}
 
@@ -70,7 +71,7 @@ public final class CheckUrlParser {
         }
     }
 
-    /** Parses the parameters {@code wait}, {@code worker} and {@code done}. */
+    /** Parses the parameters {@code wait}, {@code worker}, {@code done} and {@code self-paced}. */
     public static CheckOptions parseOptions(String target) throws RequestRejectedException {
         int end = RequestTarget.indexOfPathEnd(target);
         String wait = RequestTarget.queryParameter(target, end, WAIT);
@@ -79,7 +80,8 @@ public final class CheckUrlParser {
         return new CheckOptions(
                 wait == null ? Duration.ZERO : RequestParameters.parseWaitTime(wait, WaitingChecks.MAX_WAIT),
                 hasWorker ? worker : null,
-                hasWorker && RequestTarget.queryParameter(target, end, DONE) != null);
+                hasWorker && RequestTarget.queryParameter(target, end, DONE) != null,
+                hasWorker && RequestTarget.queryParameter(target, end, SELF_PACED) != null);
     }
 
     /**

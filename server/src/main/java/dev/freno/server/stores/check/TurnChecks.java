@@ -84,7 +84,7 @@ public final class TurnChecks implements AutoCloseable {
             store.turns().endTurn(worker, options.isDone(), checker.now().nanos());
             startTimer(store);
             if (!options.isDone()) {
-                return awaitTurn(check, worker, client, untilNanos, cancelActionReceiver);
+                return awaitTurn(check, worker, options.isSelfPaced(), client, untilNanos, cancelActionReceiver);
             }
             TurnQueue.StoreView view = viewOf(store.key());
             store.turns().grantTurns(view);
@@ -93,7 +93,13 @@ public final class TurnChecks implements AutoCloseable {
         }
         if (worker == null && checker.delaysPlainCheck(check)) {
             // The original's clients give up after some refusals, so a lack of turns only delays their checks.
-            return awaitTurn(check, "#" + unnamedWorkers.incrementAndGet(), client, untilNanos, cancelActionReceiver)
+            return awaitTurn(
+                            check,
+                            "#" + unnamedWorkers.incrementAndGet(),
+                            false,
+                            client,
+                            untilNanos,
+                            cancelActionReceiver)
                     .thenApply(answer -> new TurnAnswer.Plain(answer.verdict()));
         }
         return waitingChecks
@@ -107,6 +113,7 @@ public final class TurnChecks implements AutoCloseable {
     private CompletionStage<TurnAnswer> awaitTurn(
             CheckRequest asked,
             String worker,
+            boolean isSelfPaced,
             String client,
             long untilNanos,
             Consumer<Runnable> cancelActionReceiver) {
@@ -121,7 +128,7 @@ public final class TurnChecks implements AutoCloseable {
                     }
                     checker.probeFrequently(store, checker.now());
                     CompletableFuture<TurnAnswer> answer = new CompletableFuture<>();
-                    store.turns().requestTurn(check, worker, untilNanos, viewOf(store.key()), answer);
+                    store.turns().requestTurn(check, worker, isSelfPaced, untilNanos, viewOf(store.key()), answer);
                     startTimer(store);
                     if (!answer.isDone()) {
                         cancelActionReceiver.accept(

@@ -63,7 +63,7 @@ public final class TurnQueue {
 
     private final TurnLedger ledger = new TurnLedger();
     /** One entry for each distinct check, because priorities and the names of a fallback store have their own rules. */
-    private final Map<CheckRequest, App> apps = new ConcurrentHashMap<>();
+    private final Map<AppKey, App> apps = new ConcurrentHashMap<>();
 
     /** The apps that have waiting workers. */
     private final NavigableSet<App> rotation = new TreeSet<>(Comparator.comparingLong(app -> app.place));
@@ -92,6 +92,9 @@ public final class TurnQueue {
             Function<CheckRequest, CheckVerdict> gate,
             Predicate<CheckRequest> isRequiredPrimaryFull,
             long nowNanos) {}
+
+    /** A self-paced job has its own entry, so that other jobs with the same app name still yield to the application. */
+    private record AppKey(CheckRequest check, boolean isSelfPaced) {}
 
     private record Waiter(long place, String worker, long untilNanos, CompletableFuture<TurnAnswer> answer) {
         boolean hasEnded(long nowNanos) {
@@ -124,11 +127,12 @@ public final class TurnQueue {
         /** When a worker of this app last received {@code NO_TURN}. */
         volatile long lackedTurnNanos = LONG_AGO;
 
-        App(CheckRequest check, long place) {
+        App(AppKey key, long place) {
             this.place = place;
-            this.check = check;
-            boolean isFrenoChange = AppName.selfAndAncestors(check.foldedApp()).contains("change");
-            this.turns = new AppTurns(check.lowPriority(), isFrenoChange);
+            this.check = key.check;
+            // Before 1.10, the requests of freno change differ from others only by their default app name.
+            boolean isFrenoChange = AppName.selfAndAncestors(check.foldedApp()).contains(AppName.CHANGE);
+            this.turns = new AppTurns(check.lowPriority(), key.isSelfPaced || isFrenoChange);
         }
 
         boolean isActive(long nowNanos) {
@@ -150,12 +154,18 @@ public final class TurnQueue {
      * @param answer is completed soon after {@code untilNanos} at the latest. The caller completes it to end the wait
      */
     public void requestTurn(
-            CheckRequest check, String worker, long untilNanos, StoreView store, CompletableFuture<TurnAnswer> answer) {
+            CheckRequest check,
+            String worker,
+            boolean isSelfPaced,
+            long untilNanos,
+            StoreView store,
+            CompletableFuture<TurnAnswer> answer) {
+        AppKey key = new AppKey(check, isSelfPaced);
         updateAndReply(replies -> {
             Long keptPlace = keptPlaces.remove(worker);
             Waiter waiter = new Waiter(keptPlace == null ? nextPlace++ : keptPlace, worker, untilNanos, answer);
-            if (waiting < MAX_WAITING && makeRoomForApp(check, store.nowNanos)) {
-                App app = apps.computeIfAbsent(check, _ -> new App(check, nextPlace++));
+            if (waiting < MAX_WAITING && makeRoomForApp(key, store.nowNanos)) {
+                App app = apps.computeIfAbsent(key, _ -> new App(key, nextPlace++));
                 // If a worker asks again after NO_TURN, its app keeps its place in the rotation. Otherwise the app
                 // would never reach the front while one rotation takes longer than a wait.
                 if (app.waiters.isEmpty() && keptPlace == null) {
@@ -193,8 +203,8 @@ public final class TurnQueue {
         }
     }
 
-    private boolean makeRoomForApp(CheckRequest check, long nowNanos) {
-        if (apps.size() < MAX_APPS || apps.containsKey(check)) {
+    private boolean makeRoomForApp(AppKey key, long nowNanos) {
+        if (apps.size() < MAX_APPS || apps.containsKey(key)) {
             return true;
         }
         if (nowNanos - appsSweptNanos < SWEEP_NANOS) {
@@ -367,7 +377,12 @@ public final class TurnQueue {
 
     /** Returns whether a worker with this check has just waited in vain for a turn. Takes no lock. */
     public boolean hasJustLackedTurn(CheckRequest check, long nowNanos) {
-        App app = apps.get(check);
+        return hasJustLackedTurn(new AppKey(check, false), nowNanos)
+                || hasJustLackedTurn(new AppKey(check, true), nowNanos);
+    }
+
+    private boolean hasJustLackedTurn(AppKey key, long nowNanos) {
+        App app = apps.get(key);
         return app != null && nowNanos - app.lackedTurnNanos < RECENT_NANOS;
     }
 

@@ -45,6 +45,7 @@ class TurnQueueTest {
         queue.requestTurn(
                 CheckRequest.forWriteCheck("app" + app, "mysql", "main1"),
                 "w" + app,
+                false,
                 nowNanos + WAIT.toNanos(),
                 view(),
                 answer);

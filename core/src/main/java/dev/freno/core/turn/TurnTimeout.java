@@ -43,6 +43,9 @@ final class TurnTimeout {
 
     private Silence silence = Silence.UNDECIDED;
     private double idleUntil;
+    /** When a worker last returned soon after a turn that was granted during the lenience. */
+    private double lenienceHelpedAt = Double.NEGATIVE_INFINITY;
+
     private double meanRunTime;
 
     /** Whether any worker has reported the end of a turn. A tight loop of blocks reports only its first end. */
@@ -63,13 +66,24 @@ final class TurnTimeout {
         boolean wasSlowChunk = runTime == sinceGrant && runTime > SLOW_CHUNK && !isLenient(now);
         if (wasSlowBlock || wasSlowChunk) {
             silence = Silence.WORKING;
-        } else if (silence == Silence.EXITED) {
+        } else if (silence == Silence.EXITED || wasEndOfBatch(sinceGrant, now)) {
             silence = Silence.UNDECIDED;
+        } else if (isLenient(now - sinceGrant) && sinceGrant < PATIENCE) {
+            lenienceHelpedAt = now;
         }
         // A thread that asks again after a long time has probably been idle.
         double plausible = Math.min(runTime, isReported ? MAX_TIMEOUT : strictTimeout());
         meanRunTime += (meanRunTime == 0 ? 1 : GAIN) * (plausible - meanRunTime);
         reportsEnds |= isReported;
+    }
+
+    /**
+     * At the end of a batch, the threads of a pool fall silent one by one, and so look idle. All of them work in the next batch.
+     * Scene: {@code nextBatchOfAPoolDoesNotInheritTheShortTimeout}.
+     */
+    private boolean wasEndOfBatch(double sinceGrant, double now) {
+        boolean hasShownIdleThreads = now - lenienceHelpedAt < LENIENCE_PER_STANDSTILL * PATIENCE;
+        return silence == Silence.IDLE && sinceGrant > Math.max(PATIENCE, strictTimeout()) && !hasShownIdleThreads;
     }
 
     /**

@@ -40,6 +40,8 @@ final class SimulatedApp {
     int idleThreads;
     /** If positive, the job hands out this many chunks, and waits for all of them before the next batch. */
     int batchSize;
+    /** The time from the end of a batch to the start of the next one. */
+    double pauseAfterBatch;
     /** Whether a worker starts further chunks during the reuse time of its turn, as freno's clients do. */
     boolean reusesTurns;
     /** For how long a worker reads or computes between its permission and its chunk. */
@@ -104,7 +106,7 @@ final class SimulatedApp {
             handedOut = 0;
             awaitingBatch = 0;
             for (int i = 0; i < workers; i++) {
-                time.after(0, this::handOutChunk);
+                time.after(pauseAfterBatch, this::handOutChunk);
             }
         }
     }

@@ -114,6 +114,19 @@ class TurnSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"2", "3"})
+    void nextBatchOfAPoolDoesNotInheritTheShortTimeout(double pause) {
+        // The threads looked idle at the end of a batch, and the next batch put the replica 3 s behind.
+        SceneRuns.of(store -> {
+                    SimulatedApp pool = store.addApp(24, 0.15);
+                    pool.batchSize = 60;
+                    pool.pauseAfterBatch = pause;
+                    store.seconds = 70;
+                })
+                .assertAtMost("lag", run -> run.worstLag, 1.5);
+    }
+
     @Test
     void jobAfterAShortJobAndALongGapStartsWithASmallWindow() {
         assertLagAndSpeed(1, 0.8, store -> {

@@ -149,7 +149,7 @@ final class BacklogMonitor {
         if (bytes > 0) {
             // A count that has waited for a commit includes that commit, so the time of the answer applies.
             estimators.values().forEach(estimator -> estimator.recordWrite((double) bytes, toSeconds(answeredNanos)));
-            live.onDemandProbing().probeFrequently(nowNanos);
+            live.onDemandProbing().probeFrequentlyUntil(sampler.demandEndNanos(), nowNanos);
             publishBacklogs(nowNanos);
             if (live.state().backlogs().values().stream().anyMatch(backlog -> backlog.fill() >= FILL_OF_LARGE_WRITES)) {
                 sampler.expectBurst(nowNanos);

@@ -88,7 +88,12 @@ final class WrittenBytesSampler {
     }
 
     boolean hasDemand(long nowNanos) {
-        return nowNanos - askedNanos < DEMAND_NANOS;
+        return nowNanos < demandEndNanos();
+    }
+
+    /** Returns when the counts end, unless a job asks again. */
+    long demandEndNanos() {
+        return askedNanos + DEMAND_NANOS;
     }
 
     /** Returns whether the primary has answered the last count with an error, or has no log. */

@@ -561,4 +561,24 @@ class BacklogMonitorTest {
         advanceSeconds(2);
         assertThat(turn.getNow(null)).isInstanceOf(TurnAnswer.Granted.class);
     }
+
+    /** Regression: the application's writes renewed the frequent probes, which lasted 20 s after a single check. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void frequentProbesEndTenSecondsAfterTheLastCheck(boolean isGet) {
+        isPolling = false;
+        isWriting = true;
+        start();
+        var _ = check();
+        if (isGet) {
+            checker.recordClientRequestForLoad(request, freno.currentMoment());
+        }
+
+        advanceSeconds(9);
+        assertThat(freno.live.onDemandProbing().hasClientRequestedLoad(freno.now))
+                .isTrue();
+        advanceSeconds(2);
+        assertThat(freno.live.onDemandProbing().hasClientRequestedLoad(freno.now))
+                .isFalse();
+    }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +96,7 @@ public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests
     private volatile long lastCheckNanos;
     private volatile RequestedThreshold lowest = new RequestedThreshold(Double.POSITIVE_INFINITY, 0, 0);
     private volatile long lastLoadRequestNanos = Long.MIN_VALUE;
-    private volatile long frequentUntilNanos = Long.MIN_VALUE;
+    private final AtomicLong frequentUntilNanos = new AtomicLong(Long.MIN_VALUE);
     private volatile Runnable probeAllCallback = () -> {};
     private volatile WriteDemand writeDemand = WriteDemand.NONE;
 
@@ -372,10 +373,13 @@ public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests
 
     /** Makes probes more frequent at once, because jobs wait until a probe shows their writes as applied. */
     public void probeFrequently(long nowNanos) {
+        probeFrequentlyUntil(nowNanos + LOAD_REQUEST_RETENTION.toNanos(), nowNanos);
+    }
+
+    /** Makes probes more frequent at once, and at least until the given instant. */
+    public void probeFrequentlyUntil(long untilNanos, long nowNanos) {
         // Do not use lastLoadRequestNanos here: a GET check sets that field, too, but leaves the probes paused.
-        boolean wasFrequent = nowNanos < frequentUntilNanos;
-        frequentUntilNanos = nowNanos + LOAD_REQUEST_RETENTION.toNanos();
-        recordClientRequestForLoad(nowNanos);
+        boolean wasFrequent = nowNanos < frequentUntilNanos.getAndAccumulate(untilNanos, Math::max);
         if (!wasFrequent) {
             probeAllCallback.run();
         }
@@ -383,8 +387,7 @@ public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests
 
     @Override
     public boolean hasClientRequestedLoad(long nowNanos) {
-        return lastLoadRequestNanos != Long.MIN_VALUE
-                && nowNanos - lastLoadRequestNanos < LOAD_REQUEST_RETENTION.toNanos();
+        return nowNanos < Math.max(frequentUntilNanos.get(), lastLoadRequestNanos + LOAD_REQUEST_RETENTION.toNanos());
     }
 
     @Override

@@ -1,12 +1,15 @@
 package dev.freno.server.group.raft;
 
+import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -110,6 +113,19 @@ final class FalseSuccessIT {
             answer(old);
             last = requireKept(term + 1, latest);
         }
+    }
+
+    /** Regression: a follower acknowledged entries of a term that it had failed to save, and would forget. */
+    @Test
+    void followerAcknowledgesNoEntryInATermThatItCouldNotSave() throws Exception {
+        TermIndexProto last = lastEntry(TERM);
+        RaftNodes group = Objects.requireNonNull(nodes);
+        Path log = group.fixtureOf(group.open().getFirst()).logDirectory();
+        Files.createDirectories(log.resolve("raft-meta.tmp/obstacle"));
+        var _ = send(request(TERM + 1, last, 0));
+        eventually("the follower reports the failure", () -> !group.fatalErrors.isEmpty());
+
+        assertThat(answer(send(request(TERM + 1, last, 1)))).isEqualTo(NO_SUCCESS);
     }
 
     /** Asserts that the follower has the entry that it acknowledged, and returns the follower's last entry. */

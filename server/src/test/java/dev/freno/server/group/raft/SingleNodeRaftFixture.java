@@ -58,7 +58,7 @@ public final class SingleNodeRaftFixture {
         return createTuning(electionTimeout, 1000);
     }
 
-    private static RaftTuning createTuning(Duration electionTimeout, int snapshotThreshold) {
+    static RaftTuning createTuning(Duration electionTimeout, int snapshotThreshold) {
         return new RaftTuning(
                 Duration.ofMillis(20),
                 COMMAND_TIMEOUT,
@@ -117,7 +117,7 @@ public final class SingleNodeRaftFixture {
         return raftStorageDirectory().resolve("sm");
     }
 
-    private Path raftStorageDirectory() {
+    Path raftStorageDirectory() {
         return directory
                 .resolve("raft")
                 .resolve(ConfiguredMembers.GROUP.getUuid().toString());

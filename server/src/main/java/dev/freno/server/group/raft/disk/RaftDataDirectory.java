@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * is released however the process ends.
  */
 public final class RaftDataDirectory implements AutoCloseable {
+    /** Ends the name of the file that {@link #writeAtomically} writes first. */
+    public static final String TEMPORARY_SUFFIX = ".tmp";
+
     private static final Logger LOG = LoggerFactory.getLogger(RaftDataDirectory.class);
     private static final String LOCK_FILE = "freno.lock";
     private static final String STORAGE = "raft";
@@ -283,9 +286,9 @@ public final class RaftDataDirectory implements AutoCloseable {
     }
 
     /** Writes a file atomically and durably: after a crash, the new content is either complete or absent. */
-    static Path writeAtomically(Path directory, String name, byte[] content) throws IOException {
+    public static Path writeAtomically(Path directory, String name, byte[] content) throws IOException {
         Path file = directory.resolve(name);
-        Path temporary = directory.resolve(name + ".tmp");
+        Path temporary = directory.resolve(name + TEMPORARY_SUFFIX);
         try {
             Files.write(temporary, content);
             fsync(temporary);

@@ -41,6 +41,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
+import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,8 @@ public final class RaftNode implements AutoCloseable {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private volatile boolean started;
+    private volatile boolean hasUnsavedTerm;
+    private volatile Runnable stopWatchingTermFile = () -> {};
     private volatile @Nullable EventLoopGroup eventLoop;
     private volatile @Nullable RaftServer server;
     private volatile @Nullable DivisionInfo info;
@@ -112,12 +115,25 @@ public final class RaftNode implements AutoCloseable {
             QuorumTracker quorum,
             Consumer<Object> onMessage)
             throws IOException {
+        watchTermFile(storage, machine);
         server = buildServer(group, storage, machine, quorum, onMessage);
         server().start();
         for (RaftGroupId stored : server().getGroupIds()) {
             info = server().getDivision(stored).getInfo();
         }
         started = true;
+    }
+
+    /**
+     * Makes a failed write of the term and vote as fatal as a failed write of the log. Ratis would continue with a term
+     * that is only in memory, and after a restart the leader of the older term could overwrite acknowledged entries.
+     */
+    private void watchTermFile(Path storage, StateMachine machine) {
+        Path file = storage.resolve(ConfiguredMembers.GROUP.getUuid().toString(), "current", "raft-meta");
+        stopWatchingTermFile = AtomicFileOutputStream.watchFailures(file, failure -> {
+            hasUnsavedTerm = true;
+            machine.event().notifyLogFailed(failure, null);
+        });
     }
 
     private RaftServer buildServer(
@@ -165,8 +181,14 @@ public final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** Returns the index of the last log entry flushed to disk, or {@link RaftLog#INVALID_LOG_INDEX} if unknown. */
+    /**
+     * Returns the index of the last log entry flushed to disk, up to which this node may acknowledge entries. Returns
+     * {@link RaftLog#INVALID_LOG_INDEX} if that index is unknown, or if the term could not be saved.
+     */
     private long lastFlushedIndex() {
+        if (hasUnsavedTerm) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
         try {
             return ratisServerForGroup().getRaftLog().getFlushIndex();
         } catch (UncheckedIOException noPart) {
@@ -335,6 +357,7 @@ public final class RaftNode implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
             LOG.warn("raft did not close cleanly", e);
         }
+        stopWatchingTermFile.run();
         loop.shutdownGracefully(0, 500, TimeUnit.MILLISECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
     }
 

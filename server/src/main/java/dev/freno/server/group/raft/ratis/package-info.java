@@ -6,7 +6,7 @@
  * defects, and {@code QuorumTracker} provides the leader lease. For example, the leader of three nodes sends heartbeats
  * at time T. When one follower replies, a majority still followed the leader at T, so its lease lasts until T + 250 ms.
  *
- * <p><b>What does freno add to Ratis, its raft library?</b> It works around five problems:
+ * <p><b>What does freno add to Ratis, its raft library?</b> It works around six problems:
  *
  * <ul>
  *   <li>Neither a Ratis read nor the response times that Ratis reports prove that a node is still the leader. So
@@ -20,6 +20,9 @@
  *   <li>A Ratis follower can commit an entry of a deposed leader, if a request names no previous entry. The follower
  *       then refuses the new leader's log. So freno lowers the commit index in such requests.
  *       {@code DeposedFirstLeaderIT} reproduces this defect.
+ *   <li>On a full disk, Ratis replaces the file of its term and vote with an empty one, and continues. So freno has its
+ *       own {@link org.apache.ratis.util.AtomicFileOutputStream}, and stops the node. {@code RaftFullDiskIT} reproduces
+ *       this defect.
  * </ul>
  */
 @NullMarked

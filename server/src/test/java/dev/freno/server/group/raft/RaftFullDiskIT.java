@@ -1,0 +1,121 @@
+package dev.freno.server.group.raft;
+
+import static dev.freno.lab.Eventually.eventually;
+import static dev.freno.server.group.raft.SingleNodeRaftFixture.listFiles;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.rules.Throttle;
+import dev.freno.lab.Eventually;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import dev.freno.server.group.raft.ratis.RaftTuning;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that room and a restart cure a group whose file systems were really full. */
+@Tag("slow")
+final class RaftFullDiskIT {
+    @TempDir
+    private Path directory;
+
+    private final List<SmallDisk> disks = new ArrayList<>();
+
+    @AfterEach
+    void unmount() {
+        disks.forEach(SmallDisk::close);
+    }
+
+    /** Regression: the vote replaced raft-meta with an empty file, and the node never started again. */
+    @ParameterizedTest(name = "all disks are full: {0}")
+    @ValueSource(booleans = {false, true})
+    void electionStopsTheNodeAndKeepsItsTermAndVote(boolean areAllFull) throws Exception {
+        try (RaftNodes nodes = openOnSmallDisks(SingleNodeRaftFixture.FAST)) {
+            int leader = nodes.awaitLeader();
+            List<Integer> full = areAllFull ? nodes.open() : List.of((leader + 1) % 3);
+            for (int node : full) {
+                disks.get(node).fill();
+            }
+
+            nodes.close(leader);
+
+            eventually("a node stops", () -> !nodes.fatalErrors.isEmpty());
+            assertThat(nodes.fatalErrors.getFirst()).contains("is full");
+            nodes.closeAll();
+            for (int node : full) {
+                assertThat(nodes.fixtureOf(node).logDirectory().resolve("raft-meta"))
+                        .content()
+                        .contains("term=", "votedFor=");
+            }
+            restartWithRoom(nodes, List.of(0, 1, 2));
+        }
+    }
+
+    /** Regression: a snapshot got an empty MD5 file, after which Ratis never purged the log again. */
+    @Test
+    void failedSnapshotLeavesNoEmptyFile() throws Exception {
+        try (RaftNodes nodes = openOnSmallDisks(SingleNodeRaftFixture.STEADY)) {
+            disks.get(0).fill();
+            // One free block holds the snapshot, but not its MD5 file.
+            disks.get(1).fillExcept(1);
+            disks.get(2).fillExcept(1);
+
+            for (int node : nodes.open()) {
+                takeSnapshot(nodes.runningNode(node));
+                assertThat(listFiles(nodes.fixtureOf(node).snapshotDirectory(), "snapshot"))
+                        .hasSize(node == 0 ? 0 : 1)
+                        .allSatisfy(file -> assertThat(file).isNotEmptyFile());
+            }
+
+            assertThat(nodes.fatalErrors).isEmpty();
+            restartWithRoom(nodes, nodes.open());
+        }
+    }
+
+    private RaftNodes createOnSmallDisks(RaftTuning tuning) throws Exception {
+        RaftNodes nodes = new RaftNodes(3, directory, tuning);
+        for (int node = 0; node < 3; node++) {
+            disks.add(new SmallDisk(nodes.dataDirectory(node)));
+        }
+        return nodes;
+    }
+
+    private RaftNodes openOnSmallDisks(RaftTuning tuning) throws Exception {
+        RaftNodes nodes = createOnSmallDisks(tuning);
+        nodes.openAll();
+        nodes.commitThrottle("before");
+        nodes.awaitEqualRules();
+        return nodes;
+    }
+
+    private static void takeSnapshot(RaftGroup node) throws ReflectiveOperationException, IOException {
+        RaftServer server = RatisInternals.serverOf(node);
+        long timeout = Eventually.DEFAULT_TIMEOUT.toMillis();
+        server.snapshotManagement(SnapshotManagementRequest.newCreate(
+                ClientId.randomId(), server.getId(), ConfiguredMembers.GROUP, 1, timeout, 1));
+    }
+
+    /** Restarts the group, and asserts that each member has the earlier rule and gets a new one. */
+    private void restartWithRoom(RaftNodes nodes, List<Integer> members) throws Exception {
+        nodes.closeAll();
+        for (int node : members) {
+            disks.get(node).makeRoom();
+            nodes.open(node);
+        }
+        nodes.commitThrottle("after");
+        nodes.awaitEqualRules();
+        assertThat(nodes.runningNode(members.getFirst()).rules().throttles())
+                .extracting(Throttle::app)
+                .contains("before", "after");
+    }
+}

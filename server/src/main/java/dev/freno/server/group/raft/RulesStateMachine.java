@@ -6,6 +6,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.raft.disk.LeadershipLogEntry;
+import dev.freno.server.group.raft.disk.MembershipFile;
 import dev.freno.server.group.raft.disk.RaftDataDirectory;
 import dev.freno.server.group.raft.disk.RaftDataReader;
 import dev.freno.server.group.raft.disk.RaftDecodingException;
@@ -97,6 +98,9 @@ public class RulesStateMachine extends BaseStateMachine {
 
     /** The raft addresses of the members, from the latest configuration entry; empty before the first such entry. */
     private Set<String> members = Set.of();
+
+    /** The configuration entry that this process has applied last, or has received with the leader's snapshot. */
+    private volatile @Nullable LogEntryProto configurationEntry;
 
     /**
      * Creates a state machine without rules.
@@ -352,6 +356,7 @@ public class RulesStateMachine extends BaseStateMachine {
             return RaftLog.INVALID_LOG_INDEX;
         }
         try {
+            saveMembership();
             Path target =
                     storage.getSnapshotFile(snapshot.term(), snapshot.index()).toPath();
             registerSnapshot(snapshot, new SnapshotStore(parentDirectory(target)).write(snapshot));
@@ -365,11 +370,27 @@ public class RulesStateMachine extends BaseStateMachine {
     }
 
     /**
+     * Saves the members before a snapshot allows Ratis to purge their log entry. Ratis saves them when it applies the
+     * entry, but does not retry if the disk is full at that moment.
+     */
+    private void saveMembership() throws IOException {
+        LogEntryProto entry = configurationEntry;
+        if (entry != null) {
+            new MembershipFile(directory.groupDirectory()).saveIfNewer(entry);
+        }
+    }
+
+    /**
      * Notifies the listener of a completed change of the raft members. The joint configuration of old and new members,
      * which exists during a change, is ignored.
      */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto latest) {
+        configurationEntry = LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(latest)
+                .build();
         if (latest.getOldPeersCount() == 0) {
             Set<String> before = members;
             members = latest.getPeersList().stream()

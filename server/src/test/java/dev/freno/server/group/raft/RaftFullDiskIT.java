@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.rules.Throttle;
 import dev.freno.lab.Eventually;
+import dev.freno.server.group.raft.disk.RaftDataReader;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.io.IOException;
@@ -78,6 +79,36 @@ final class RaftFullDiskIT {
             }
 
             assertThat(nodes.fatalErrors).isEmpty();
+            restartWithRoom(nodes, nodes.open());
+        }
+    }
+
+    /** Regression: raft-meta.conf was emptied, so that the members were lost with the next purge of the log. */
+    @ParameterizedTest(name = "all disks are full: {0}")
+    @ValueSource(booleans = {false, true})
+    void changeOfMembersIsSavedWithTheNextSnapshot(boolean areAllFull) throws Exception {
+        try (RaftNodes nodes = openOnSmallDisks(SingleNodeRaftFixture.STEADY)) {
+            int leader = nodes.awaitLeader();
+            int follower = (leader + 1) % 3;
+            int removed = (leader + 2) % 3;
+            List<Integer> full = areAllFull ? List.of(leader, follower) : List.of(follower);
+            nodes.close(removed);
+            for (int node : full) {
+                disks.get(node).fill();
+            }
+
+            // The log accepts these entries, because Ratis has preallocated its segment.
+            RaftAdmin.of(nodes.settings(leader, false)).removeMember(nodes.raftAddressOf(removed), _ -> {});
+            nodes.commitThrottle("while-full");
+            nodes.awaitEqualRules();
+
+            for (int node : full) {
+                Path group = nodes.fixtureOf(node).raftStorageDirectory();
+                assertThat(RaftDataReader.readCommittedMembers(group)).hasSize(3);
+                disks.get(node).makeRoom();
+                takeSnapshot(nodes.runningNode(node));
+                assertThat(RaftDataReader.readCommittedMembers(group)).hasSize(2);
+            }
             restartWithRoom(nodes, nodes.open());
         }
     }

@@ -61,8 +61,8 @@ public final class RaftDataReader {
      * contain a newer membership.
      */
     public static Set<InstanceKey> readCommittedMembers(Path group) throws IOException {
-        Path file = group.resolve("current").resolve("raft-meta.conf");
-        return Files.exists(file) ? readMembers(LogEntryProto.parseFrom(Files.readAllBytes(file))) : Set.of();
+        LogEntryProto entry = new MembershipFile(group).readEntry();
+        return entry == null ? Set.of() : readMembers(entry);
     }
 
     /** Returns the highest entry index in the stored log or snapshots, or −1 if there is none. */

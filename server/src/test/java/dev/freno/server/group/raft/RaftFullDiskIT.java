@@ -12,6 +12,7 @@ import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.protocol.ClientId;
@@ -110,6 +111,53 @@ final class RaftFullDiskIT {
                 assertThat(RaftDataReader.readCommittedMembers(group)).hasSize(2);
             }
             restartWithRoom(nodes, nodes.open());
+        }
+    }
+
+    /** Regression: each failed attempt to receive the leader's snapshot left a directory behind for ever. */
+    @Test
+    void snapshotOfTheLeaderIsInstalledAfterARestartWithRoom() throws Exception {
+        try (RaftNodes nodes = openOnSmallDisks(SingleNodeRaftFixture.createTuning(Duration.ofSeconds(3), 100))) {
+            int away = nodes.findFollower();
+            nodes.close(away);
+            eventually("the other nodes have purged their logs", () -> {
+                nodes.commitThrottles(SingleNodeRaftFixture.LONG_NAME, 200);
+                return nodes.open().stream()
+                        .map(node -> nodes.fixtureOf(node).logDirectory())
+                        .allMatch(log -> listFiles(log, "log_0").isEmpty()
+                                && listFiles(log, "log_inprogress_0").isEmpty());
+            });
+            Path received = nodes.fixtureOf(away).raftStorageDirectory().resolve("tmp");
+            // Enough for the start, but not for a snapshot of 200 long names.
+            disks.get(away).fillExcept(32 << 10);
+
+            nodes.open(away);
+
+            eventually(
+                    "an attempt has failed",
+                    () -> Files.exists(received)
+                            && listFiles(received, "snapshot").size() > 1);
+            List<Path> remains = listFiles(received, "snapshot");
+            restartWithRoom(nodes, nodes.open());
+            assertThat(remains).noneMatch(Files::exists);
+        }
+    }
+
+    /** Regression: the node's raft directory was half created, and each later start failed on it. */
+    @Test
+    void nodeWhoseDiskWasFullAtItsFirstStartJoinsAfterARestartWithRoom() throws Exception {
+        try (RaftNodes nodes = createOnSmallDisks(SingleNodeRaftFixture.STEADY)) {
+            nodes.open(0);
+            disks.get(0).fill();
+            nodes.open(1);
+            nodes.open(2);
+            nodes.commitThrottle("before");
+
+            nodes.close(0);
+            disks.get(0).makeRoom();
+            nodes.open(0);
+
+            nodes.awaitEqualRules();
         }
     }
 

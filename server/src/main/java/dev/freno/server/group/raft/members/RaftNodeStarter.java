@@ -5,6 +5,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.GroupSecret;
 import dev.freno.server.group.GroupStartException;
 import dev.freno.server.group.RaftGroupReport;
+import dev.freno.server.group.raft.disk.FullDiskRecovery;
 import dev.freno.server.group.raft.disk.RaftDataDirectory;
 import dev.freno.server.group.raft.disk.RaftDataReader;
 import dev.freno.server.group.raft.disk.UnusableRaftDataException;
@@ -71,11 +72,13 @@ public final class RaftNodeStarter implements AutoCloseable {
         new RaftAddressCheck(configured.listen(), InetAddress::getByName, Thread::sleep).awaitBindable();
         try {
             // Before Ratis opens the stored raft data, migrate the data of a former single-node group, discard the data
-            // of an interrupted catch-up, and refuse an outdated backup.
+            // of an interrupted catch-up, and refuse an outdated backup or a lost vote.
             SingleNodeMigration migration = new SingleNodeMigration(configured, directory, peerClient, moments);
             migration.adaptRaftDataToConfiguredPeers();
             RaftJoinLoop.deletePartialRaftData(configured, directory, peerClient);
+            FullDiskRecovery.deleteIncompleteFiles(directory.groupDirectory());
             refuseOutdatedBackup();
+            FullDiskRecovery.requireTermAndVote(directory.groupDirectory());
 
             boolean joins = directory.isNodeJoining() || (!directory.hasGroupData() && !configured.isSingleNode());
             node.start(

@@ -185,8 +185,10 @@ final class WebPageUpdateStream {
         /** Ends this client's event stream. May be called on any thread. */
         void endStream() {
             loop.runOnContext(go -> {
-                if (ended.tryComplete()) {
+                if (!ended.future().isComplete()) {
+                    // End the response first: once the promise is complete, the route answers a request that is open.
                     response.end();
+                    ended.tryComplete();
                 }
             });
         }

@@ -352,6 +352,25 @@ class WebPageUpdateStreamTest {
         }
     }
 
+    /** Regression: both the stream and its route ended the response, and the node logged an unhandled exception. */
+    @Test
+    void streamThatEndsBeforeItsFirstMessageCausesNoException() throws Exception {
+        List<Throwable> unhandled = new CopyOnWriteArrayList<>();
+        node.vertx.exceptionHandler(unhandled::add);
+        WebPageUpdateStream streams = new WebPageUpdateStream(node.featureContext);
+        node.api.routes().addRoute("/short-stream", AccessLevel.OBSERVE, call -> {
+            var answer = streams.serveEventStream(call);
+            streams.close();
+            return answer;
+        });
+        try (RawHttpClient client = new RawHttpClient(node.port)) {
+            client.send("GET /short-stream HTTP/1.1\r\nHost: freno\r\n\r\n");
+            assertThat(client.readResponse(true).status()).isEqualTo(200);
+            TestNode.await(node.stop());
+        }
+        assertThat(unhandled).isEmpty();
+    }
+
     @Test
     void clientWithTooManyStreamsGets503WithAnExplanation() throws Exception {
         List<RawHttpClient> open = new ArrayList<>();

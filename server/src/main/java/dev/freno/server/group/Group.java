@@ -2,6 +2,7 @@ package dev.freno.server.group;
 
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.Rules;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. {@link #isLeader}, {@link #rules} and {@link #status} never block and may be called for every check.
  */
 public interface Group extends AutoCloseable {
+    /** How long a handover of leadership may delay checks. A handover that takes longer is treated as a failure. */
+    Duration HANDOVER_LIMIT = Duration.ofSeconds(3);
+
     /**
      * Returns whether this node may answer checks as the leader right now. The result is false as soon as the leader
      * lease could have expired, even if this node has not yet learned of a new leader.
@@ -30,6 +34,14 @@ public interface Group extends AutoCloseable {
 
     /** Returns this node's role and current leader, as reported to operators and load balancers. */
     GroupStatus status();
+
+    /**
+     * Returns the monotonic time at which the latest planned change of leader ended, or {@link LeaderLease#DISTANT_PAST}
+     * if there was none. During such a handover, the result is its deadline. Never blocks.
+     */
+    default long handoverEndNanos() {
+        return LeaderLease.DISTANT_PAST;
+    }
 
     /** Returns the known members of the group, sorted by name. Never blocks. */
     List<MemberStatus> members();
@@ -56,7 +68,7 @@ public interface Group extends AutoCloseable {
      * Hands over leadership gracefully before this node stops. From this call on, {@link #isLeader} is false and this
      * node never claims leadership again; it remains a follower until {@link #close}.
      *
-     * <p>Blocks until another node is the leader or no successor is available, for at most two seconds. Transfers
+     * <p>Blocks until another node is the leader or no successor is available, for at most three seconds. Transfers
      * nothing if this node is not the leader, or if its leadership is forced. Idempotent.
      */
     void handOverLeadership();

@@ -8,6 +8,7 @@ import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.group.HealthyNodesAndDomainLeaders;
+import dev.freno.server.group.LeaderLease;
 import dev.freno.server.group.MemberStatus;
 import java.util.Collection;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class FakeGroup implements Group {
     public volatile @Nullable HealthyNodesAndDomainLeaders services;
     public volatile List<MemberStatus> members = List.of();
     public volatile String state = "Leader";
+    public volatile long handoverEndNanos = LeaderLease.DISTANT_PAST;
     public volatile @Nullable RuntimeException bug;
     public volatile @Nullable Supplier<CompletionStage<CommandResult>> outcome;
 
@@ -78,6 +80,11 @@ public final class FakeGroup implements Group {
     @Override
     public GroupStatus status() {
         return new GroupStatus(serviceId, state, leader, leaderHttp, leading, true, false, services);
+    }
+
+    @Override
+    public long handoverEndNanos() {
+        return handoverEndNanos;
     }
 
     @Override

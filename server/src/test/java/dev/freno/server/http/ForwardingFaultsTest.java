@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests forwarding while the leader fails or changes. The follower must never invent a 200, never send a command twice,
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 class ForwardingFaultsTest {
     private static final Duration CHECK_LIMIT = Duration.ofMillis(1700);
     private static final Duration HEAD_LIMIT = Duration.ofMillis(950);
+    private static final Duration HANDOVER_LIMIT = Duration.ofSeconds(3);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Duration COMMAND_LIMIT = Duration.ofMillis(3250);
     private static final String CHECK = "/check-if-exists/app/mysql/missing";
@@ -403,6 +406,61 @@ class ForwardingFaultsTest {
             assertThat(command.join().status()).isEqualTo(200);
             assertThat(successor.get("/throttled-apps").body()).contains("\"a\"");
         }
+    }
+
+    /** Sends a request while the leader hands over, and returns once the old leader has rejected the request. */
+    private CompletableFuture<Response> requestDuringHandover(String method, String target) {
+        follower.group.handoverEndNanos = follower.moments.now().nanos() + HANDOVER_LIMIT.toNanos();
+        leader.setScript(line -> NOT_LEADING);
+        CompletableFuture<Response> answer = follower.requestAsync(method, target);
+        leader.awaitRequests(2);
+        return answer;
+    }
+
+    /** Regression: a clean shutdown of the leader caused 404s if the election took longer than a check's timeout. */
+    @ParameterizedTest
+    @CsvSource({"HEAD,''", "GET,''", "GET,?wait=100ms", "GET,?wait=100ms&worker=w"})
+    void checkWaitsForASlowHandover(String method, String query) {
+        CompletableFuture<Response> check = requestDuringHandover(method, "/check/app/mysql/ok" + query);
+        follower.moments.advance(HANDOVER_LIMIT);
+        try (TestNode successor = createNewLeader()) {
+            follower.group.becomeFollowerOf("new", successor.address());
+            assertThat(check.join().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void checkIsRefusedIfOneHandoverFollowsAnother() {
+        CompletableFuture<Response> check = requestDuringHandover("GET", CHECK);
+        follower.group.handoverEndNanos = Long.MAX_VALUE;
+        follower.moments.advance(HANDOVER_LIMIT.plus(CHECK_LIMIT));
+        isNoLeader(check.join());
+    }
+
+    @Test
+    void checkHasItsUsualTimeoutOnceTheHandoverHasEnded() {
+        CompletableFuture<Response> check = requestDuringHandover("HEAD", CHECK);
+        follower.group.handoverEndNanos = follower.moments.now().nanos();
+        follower.moments.advance(HEAD_LIMIT);
+        assertThat(check.join().status()).isEqualTo(404);
+    }
+
+    @Test
+    void commandHasItsUsualTimeoutDuringAHandover() {
+        CompletableFuture<Response> command = requestDuringHandover("GET", COMMAND);
+        follower.moments.advance(CHECK_LIMIT);
+        isUnchanged(command.join());
+    }
+
+    /** Regression: a response that was too old to pass on caused a 404, although there was time to ask again. */
+    @Test
+    void checkIsSentAgainAfterALateResponse() throws Exception {
+        leader.setScript(line -> {
+            leader.setScript(next -> leading(429, "{}"));
+            follower.moments.advance(Duration.ofSeconds(1));
+            return leading(200, "{}");
+        });
+        assertThat(follower.get(CHECK).status()).isEqualTo(429);
     }
 
     @Test

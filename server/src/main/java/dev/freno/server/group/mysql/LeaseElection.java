@@ -56,6 +56,7 @@ final class LeaseElection {
     private long lastSuccessNanos = LeaderLease.DISTANT_PAST;
     private volatile boolean isElectionUnavailable;
     private volatile boolean isReloadingRules;
+    private volatile long handoverEndNanos = LeaderLease.DISTANT_PAST;
     /** The monotonic time at which the last confirmed lease renewal was sent. */
     private volatile long lastRenewalSentNanos;
     /** The {@code last_seen_active} value that this process last wrote to the lease row. */
@@ -103,6 +104,10 @@ final class LeaseElection {
 
     LeaseSnapshot leaseSnapshot() {
         return view;
+    }
+
+    long handoverEndNanos() {
+        return handoverEndNanos;
     }
 
     Duration delayUntilNextRenewalOrPoll() {
@@ -166,6 +171,11 @@ final class LeaseElection {
         LeaseRow row = table.readLease();
         if (row != null) {
             duplicateNames.recordLeaseRow(row, observation.recordLeaseRow(row, nowNanos()));
+            if (view.holder() != null && (row.isReleased() || !row.holder().equals(view.holder()))) {
+                // The successor must still reload the rules. If another node wins the released row, this node
+                // reads the winner's name only with its next poll.
+                handoverEndNanos = nowNanos() + POLL_INTERVAL.toNanos();
+            }
         }
         view = new LeaseSnapshot(
                 row == null || row.expired() ? null : row.holder(), nowNanos() + CLAIM_DURATION.toNanos());

@@ -221,6 +221,11 @@ public final class MySqlGroup implements Group {
     }
 
     @Override
+    public long handoverEndNanos() {
+        return election.handoverEndNanos();
+    }
+
+    @Override
     public List<String> warnings() {
         List<String> all = new ArrayList<>(Group.super.warnings());
         if (isLeadershipForced() && !ruleStore.hasLoadedRules()) {

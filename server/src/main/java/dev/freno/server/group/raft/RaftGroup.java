@@ -79,6 +79,7 @@ public final class RaftGroup implements Group {
     private final BackgroundWorker events;
 
     private final RaftPeerClient peerClient;
+    private final HandoverTracker handover;
     private final RaftNode node;
     private final RaftNodeStarter entry;
     private final RaftLeadership leadership;
@@ -117,6 +118,7 @@ public final class RaftGroup implements Group {
         scheduler = new BackgroundWorker("freno-raft-clock", moments);
         sender = new BackgroundWorker("freno-raft-sender", moments);
         events = new BackgroundWorker("freno-raft-events", moments);
+        handover = new HandoverTracker(moments);
         node = new RaftNode(members, parameters, tuning, moments);
         entry = new RaftNodeStarter(members, directory, peerClient, node, moments);
         forced = new ForcedLeadershipMonitor(settings.forceLeadership(), members, node, peerClient, moments);
@@ -125,6 +127,7 @@ public final class RaftGroup implements Group {
                 forced,
                 announcement,
                 node,
+                handover,
                 tuning,
                 delay -> scheduler.executeAfter(delay, this::runPeriodicTasks),
                 moments,
@@ -188,7 +191,10 @@ public final class RaftGroup implements Group {
     }
 
     private void start() throws GroupStartException {
-        entry.startAndJoin(machine, leadership.quorumTracker(), forced::onRaftMessage);
+        entry.startAndJoin(machine, leadership.quorumTracker(), message -> {
+            forced.onRaftMessage(message);
+            handover.onRaftMessage(message);
+        });
         forced.pollMembers();
         if (forced.isActive() && directory.hasSingleNodeData()) {
             throw new GroupStartException(members.ownName() + " has not been in the group " + members
@@ -324,7 +330,8 @@ public final class RaftGroup implements Group {
 
     /**
      * Returns the HTTP address that the leader has announced in the raft log. Until the announcement arrives, the
-     * leader is assumed to use the same HTTP port as this node.
+     * leader is assumed to use the same HTTP port as this node. Nothing is assumed during a handover, because a wrong
+     * guess would refuse checks that can wait for the announcement.
      */
     private @Nullable InstanceKey leaderHttpAddress(@Nullable String leader) {
         LeadershipLogEntry.LeaderAnnouncement announced = machine.leaderAnnouncement();
@@ -332,7 +339,7 @@ public final class RaftGroup implements Group {
         if (leader != null && announced != null && announced.leader().equals(leader)) {
             return announced.http();
         }
-        return leader == null || own == null ? null : guessLeaderHttpAddress(leader, own);
+        return leader == null || own == null || handover.isInProgress() ? null : guessLeaderHttpAddress(leader, own);
     }
 
     /**
@@ -343,6 +350,11 @@ public final class RaftGroup implements Group {
         InstanceKey usual =
                 new InstanceKey(InstanceKey.parse(leader, own.port()).host(), own.port());
         return usual.equals(own) ? null : usual;
+    }
+
+    @Override
+    public long handoverEndNanos() {
+        return handover.endNanos();
     }
 
     @Override

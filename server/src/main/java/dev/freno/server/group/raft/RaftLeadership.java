@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>A leader that stops gracefully writes a {@code LeaseRelease} entry to the log, so that its successor need not
- * wait.
+ * wait. That entry also makes the followers hold their checks for the successor ({@link HandoverTracker}).
  *
  * <p>Thread-safe. Ratis calls this class on its own threads and under its locks, so only {@link #handOverBeforeStop} blocks.
  */
@@ -61,6 +61,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     private final ForcedLeadershipMonitor forced;
     private final LeadershipLogEntry.LeaderAnnouncement announcement;
     private final RaftNode node;
+    private final HandoverTracker handover;
     private final RaftTuning tuning;
     private final Consumer<Duration> scheduleRenewal;
     private final TimeSource moments;
@@ -80,6 +81,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
             ForcedLeadershipMonitor forced,
             LeadershipLogEntry.LeaderAnnouncement announcement,
             RaftNode node,
+            HandoverTracker handover,
             RaftTuning tuning,
             Consumer<Duration> scheduleRenewal,
             TimeSource moments,
@@ -88,6 +90,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         this.forced = forced;
         this.announcement = announcement;
         this.node = node;
+        this.handover = handover;
         this.tuning = tuning;
         this.scheduleRenewal = scheduleRenewal;
         this.moments = moments;
@@ -198,6 +201,11 @@ final class RaftLeadership implements QuorumTracker.Listener {
         scheduleRenewal.accept(Duration.ZERO);
     }
 
+    /** Ends the handover, if there is one, because checks can be forwarded to a leader again. */
+    void onLeaderAnnounced() {
+        handover.endHandover();
+    }
+
     /** Ends the lease when Ratis reports that this node is no longer the leader. */
     void onLeadershipLost() {
         lease.end();
@@ -206,7 +214,8 @@ final class RaftLeadership implements QuorumTracker.Listener {
 
     /**
      * Gives up leadership permanently because this node is stopping, and transfers it to a follower if there is one.
-     * Blocks until another node is the leader, for at most {@link RaftTuning#handOverTimeout}.
+     * Blocks until another node is the leader, for at most {@link RaftTuning#handOverTimeout}, and then until the
+     * handover has ended.
      */
     void handOverBeforeStop() {
         if (forced.isActive()) {
@@ -218,6 +227,10 @@ final class RaftLeadership implements QuorumTracker.Listener {
         if (node.isLeaderReady() && !successors.isEmpty()) {
             boolean led = handOverTo(successors);
             LOG.info("{} gave leadership away; now {} leads", members.ownName(), led ? node.leaderName() : "nobody");
+            // The successor needs a majority for its first commit, and may not be connected to the other followers yet.
+            while (led && handover.isInProgress()) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
         }
     }
 
@@ -289,6 +302,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     /** Transfers leadership, and returns whether another node is now the leader. The lease must already have ended. */
     private boolean handOverTo(List<RaftPeerId> successors) {
         long deadline = moments.now().nanos() + tuning.handOverTimeout().toNanos();
+        handover.beginHandover();
         // Record in the raft log that the lease is released, so that the next leader need not wait for it to expire.
         boolean isReleaseCommitted = commitLeadershipLogEntry(new LeadershipLogEntry.LeaseRelease(members.ownName()));
         LOG.debug(

@@ -291,6 +291,7 @@ public class RulesStateMachine extends BaseStateMachine {
                 change = RuleCommandCodec.decodeAndApply(storedRules, bytes);
             } else if (LeadershipLogEntry.decode(bytes) instanceof LeadershipLogEntry.LeaderAnnouncement by) {
                 announced = by;
+                leadership.onLeaderAnnounced();
                 releasedTerm = NO_TERM;
             } else {
                 releasedTerm = entry.getTerm();

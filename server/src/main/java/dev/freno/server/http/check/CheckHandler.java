@@ -118,13 +118,9 @@ public final class CheckHandler {
             }
             long nowNanos = checker.now().nanos();
             Duration remainingWait = Duration.ofNanos(Math.max(0, untilNanos - nowNanos));
-            // This node may have gained and lost leadership since it first forwarded the check. Forward the check again
-            // only if at least half of the timeout for finding a leader remains. A forced leader that stops
-            // refuses turns with NO_LEADER, and would forward such a check to itself without end.
-            boolean isLate = nowNanos >= untilNanos + LeaderForwarder.LEADER_SEARCH_TIMEOUT.toNanos() / 2;
             if (!(answer.verdict() instanceof CheckVerdict.NoLeader)
                     || !forwarder.mayForward(request)
-                    || (wasForwarded && (isLate || forwarder.isShuttingDown()))) {
+                    || (wasForwarded && !forwarder.mayForwardAgain(untilNanos))) {
                 return Future.succeededFuture(countCheckAndRespond(check, options, answer, context));
             }
             return forwarder

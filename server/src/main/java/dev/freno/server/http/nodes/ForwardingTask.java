@@ -172,7 +172,7 @@ final class ForwardingTask {
         }
         waitsUntil = leaders.isShuttingDown() ? Math.min(waitsUntil, nowNanos()) : waitsUntil;
         boolean mayWaitForLeader = nowNanos() < waitsUntil || leaders.hadLeaderRecently();
-        long endsAt = waitsUntil + request.leaderSearchTimeout().toNanos();
+        long endsAt = leaderSearchDeadline();
         if (nowNanos() >= endsAt
                 || request.isAbandonedByClient()
                 || leaders.isClosed()
@@ -232,7 +232,13 @@ final class ForwardingTask {
     private long responseDeadline(ForwardingAttempt attempt) {
         return Math.min(
                 Math.max(waitsUntil, attempt.startNanos) + LeaderForwarder.RESPONSE_TIMEOUT.toNanos(),
-                waitsUntil + request.leaderSearchTimeout().toNanos());
+                leaderSearchDeadline());
+    }
+
+    /** A handover does not extend the deadline of a command, which may need three more seconds once it is sent. */
+    private long leaderSearchDeadline() {
+        long startNanos = request.isStateChanging() ? waitsUntil : leaders.leaderSearchStartNanos(waitsUntil);
+        return startNanos + request.leaderSearchTimeout().toNanos();
     }
 
     /**
@@ -270,7 +276,7 @@ final class ForwardingTask {
         }
     }
 
-    /** Converts a node's response into a result. Returns null if the node is no longer the leader and did nothing. */
+    /** Converts a node's response into a result. Returns null if the request should be sent again while time remains. */
     private @Nullable ForwardingResult toForwardingResult(ForwardingAttempt attempt, HttpExchange.HttpResponse answer) {
         Leader leader = attempt.leader;
         HttpClientResponse head = answer.head();
@@ -281,7 +287,7 @@ final class ForwardingTask {
             if (!request.isStateChanging() && nowNanos() >= responseDeadline(attempt)) {
                 // The response came after its deadline, for example because this node was paused. The check's result
                 // may be outdated by now, so it is not passed on to the client.
-                return new ForwardingResult.NoLeader();
+                return null;
             }
             Map<CharSequence, String> headers = new LinkedHashMap<>();
             for (CharSequence name : List.of(HttpHeaderNames.RETRY_AFTER, ForwardingProtocol.LOAD)) {

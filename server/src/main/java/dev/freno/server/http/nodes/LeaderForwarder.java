@@ -34,6 +34,7 @@ public final class LeaderForwarder {
      * How long a forwarded request may spend finding a leader; for a check, this is also the total time limit. It is
      * long enough for an election on a busy machine, and short enough for callers: clients time out after two seconds,
      * and HAProxy after five, of which a command may need more than three once it has been sent.
+     * For a check, the time of a handover does not count ({@link LeaderTracker#leaderSearchStartNanos}).
      */
     public static final Duration LEADER_SEARCH_TIMEOUT = Duration.ofMillis(1700);
 
@@ -146,9 +147,16 @@ public final class LeaderForwarder {
                 nodes.createHttpClient(vertx, connections, 4 * permits, RESPONSE_TIMEOUT), new Semaphore(permits));
     }
 
-    /** Returns whether this node has begun to stop. */
-    public boolean isShuttingDown() {
-        return leaders.isShuttingDown();
+    /**
+     * Returns whether a check may be forwarded again, after this node has gained and lost leadership. At least half of the
+     * timeout for finding a leader must remain. A forced leader that stops refuses turns with NO_LEADER, and would forward
+     * such a check to itself without end.
+     *
+     * @param waitsUntilNanos when the client stops waiting for permission
+     */
+    public boolean mayForwardAgain(long waitsUntilNanos) {
+        long searchedNanos = leaders.nowNanos() - leaders.leaderSearchStartNanos(waitsUntilNanos);
+        return !leaders.isShuttingDown() && searchedNanos < LEADER_SEARCH_TIMEOUT.toNanos() / 2;
     }
 
     private boolean isForwardingEnabled() {

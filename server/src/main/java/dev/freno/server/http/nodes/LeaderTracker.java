@@ -38,7 +38,7 @@ final class LeaderTracker {
     private volatile @Nullable LeaderFailure failure;
     private volatile long answeredNanos;
     private volatile long leaderSeenNanos;
-    private volatile boolean isShuttingDown;
+    private volatile long shutdownNanos = Long.MAX_VALUE;
     private volatile boolean isClosed;
 
     /** The id and HTTP address of another node that is the leader. */
@@ -89,6 +89,16 @@ final class LeaderTracker {
      */
     boolean hadLeaderRecently() {
         return nowNanos() - leaderSeenNanos < LEADER_WAIT_PERIOD.toNanos();
+    }
+
+    /**
+     * Returns the time from which a check's timeout for finding a leader counts: the end of the client's own wait, or
+     * the end of a handover if that is later. The timeout starts when this node begins to stop at the latest, so that
+     * the client gets an answer before its connection is closed.
+     */
+    long leaderSearchStartNanos(long waitsUntilNanos) {
+        long heldUntilNanos = Math.min(group.handoverEndNanos(), shutdownNanos);
+        return Math.clamp(heldUntilNanos, waitsUntilNanos, waitsUntilNanos + Group.HANDOVER_LIMIT.toNanos());
     }
 
     /**
@@ -156,11 +166,11 @@ final class LeaderTracker {
      * Begins the shutdown of this node, during which checks with a {@code wait} parameter are answered without waiting.
      */
     void beginShutdown() {
-        isShuttingDown = true;
+        shutdownNanos = nowNanos();
     }
 
     boolean isShuttingDown() {
-        return isShuttingDown;
+        return shutdownNanos != Long.MAX_VALUE;
     }
 
     /** Stops all forwarding to the leader. */

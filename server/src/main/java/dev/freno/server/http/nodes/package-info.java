@@ -9,8 +9,9 @@
  * <h2>Deadlines</h2>
  *
  * <p>While no leader answers, a check gets 404 {@code NO_LEADER} within 1.7 s, or within 0.95 s for {@code HEAD}; the
- * time of {@code wait} is added to that. A command gets 503 within 5 s, and a node never repeats a command that may
- * have been applied.
+ * time of {@code wait} is added to that. So is the time of a planned handover of leadership, up to 3 s, because a
+ * successor is about to answer. A command gets 503 within 5 s, and a node never repeats a command that may have been
+ * applied.
  */
 @NullMarked
 package dev.freno.server.http.nodes;

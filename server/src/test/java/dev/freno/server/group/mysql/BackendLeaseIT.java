@@ -157,10 +157,15 @@ final class BackendLeaseIT {
             return services != null && services.healthy().equals(List.of("127.0.0.1:1", "127.0.0.1:2"));
         });
         try (Watch _ = new Watch(one.group(), two)) {
+            eventually(
+                    "the follower has read the lease",
+                    () -> "127.0.0.1:1".equals(two.status().leader()));
+            long previousHandoverEnd = two.handoverEndNanos();
             long since = System.nanoTime();
             one.group().handOverLeadership();
             assertThat(one.group().isLeader()).isFalse();
             millisUntilLeading("handed over", two, since);
+            assertThat(two.handoverEndNanos()).isGreaterThan(previousHandoverEnd);
             eventually(
                     "it knows who leads",
                     () -> "127.0.0.1:2".equals(one.group().status().leader()));

@@ -62,6 +62,7 @@ final class FutureVersionNode implements AutoCloseable {
                 notForced,
                 new LeadershipLogEntry.LeaderAnnouncement(members.ownName(), null),
                 node,
+                new HandoverTracker(moments),
                 SingleNodeRaftFixture.STEADY,
                 delay -> {},
                 moments,

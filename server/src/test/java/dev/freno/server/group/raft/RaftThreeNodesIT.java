@@ -166,6 +166,11 @@ final class RaftThreeNodesIT {
         nodes.awaitLeaderOtherThan(first);
         nodes.commitThrottles("b", 1);
         nodes.awaitEqualRules();
+        for (int node : nodes.open()) {
+            assertThat(nodes.runningNode(node).handoverEndNanos())
+                    .as("node %d has noticed the handover", node)
+                    .isPositive();
+        }
         nodes.runningNode(first).handOverLeadership();
         nodes.close(first);
         nodes.commitThrottles("c", 1);

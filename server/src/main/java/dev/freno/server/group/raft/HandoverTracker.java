@@ -4,6 +4,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.LeaderLease;
 import dev.freno.server.group.raft.disk.LeadershipLogEntry;
+import dev.freno.server.group.raft.disk.RaftDecodingException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
@@ -16,6 +17,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  */
 final class HandoverTracker {
     private final TimeSource moments;
+    private volatile String oldLeader = "";
     private volatile long endNanos = LeaderLease.DISTANT_PAST;
 
     HandoverTracker(TimeSource moments) {
@@ -27,18 +29,25 @@ final class HandoverTracker {
      * too late: a follower may receive the commit only from the next leader.
      */
     void onRaftMessage(Object message) {
-        if (message instanceof AppendEntriesRequestProto request
-                && request.getEntriesList().stream().anyMatch(HandoverTracker::isLeaseRelease)) {
-            beginHandover();
+        if (message instanceof AppendEntriesRequestProto request) {
+            request.getEntriesList().forEach(this::onEntryReceived);
         }
     }
 
-    private static boolean isLeaseRelease(LogEntryProto entry) {
+    private void onEntryReceived(LogEntryProto entry) {
         byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
-        return LeadershipLogEntry.isLeadershipEntry(bytes) && bytes[1] == LeadershipLogEntry.RELEASED;
+        try {
+            if (LeadershipLogEntry.isLeadershipEntry(bytes)
+                    && LeadershipLogEntry.decode(bytes) instanceof LeadershipLogEntry.LeaseRelease release) {
+                beginHandover(release.leader());
+            }
+        } catch (RaftDecodingException ignored) {
+            // The state machine reports an unreadable entry when it applies the entry.
+        }
     }
 
-    synchronized void beginHandover() {
+    synchronized void beginHandover(String leader) {
+        oldLeader = leader;
         endNanos = moments.now().nanos() + Group.HANDOVER_LIMIT.toNanos();
     }
 
@@ -48,6 +57,11 @@ final class HandoverTracker {
 
     boolean isInProgress() {
         return endNanos > moments.now().nanos();
+    }
+
+    /** Returns whether the named member is giving leadership away, and so should not win the election. */
+    boolean isHandingOver(String member) {
+        return isInProgress() && oldLeader.equals(member);
     }
 
     /** See {@link Group#handoverEndNanos}. */

@@ -119,7 +119,7 @@ public final class RaftGroup implements Group {
         sender = new BackgroundWorker("freno-raft-sender", moments);
         events = new BackgroundWorker("freno-raft-events", moments);
         handover = new HandoverTracker(moments);
-        node = new RaftNode(members, parameters, tuning, moments);
+        node = new RaftNode(members, parameters, tuning, handover::isHandingOver, moments);
         entry = new RaftNodeStarter(members, directory, peerClient, node, moments);
         forced = new ForcedLeadershipMonitor(settings.forceLeadership(), members, node, peerClient, moments);
         leadership = new RaftLeadership(

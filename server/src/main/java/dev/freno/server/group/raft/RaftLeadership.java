@@ -152,7 +152,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
             scheduleRenewal.accept(Duration.ofNanos(from - now));
         }
         scheduleRenewal.accept(Duration.ZERO);
-        // This node won the election while it was shutting down, so it must not remain the leader.
+        // This node began to shut down during its election, so it must not remain the leader.
         if (lease.hasEndedPermanently()) {
             RaftPeerClient.THREADS.newThread(this::handOverBeforeStop).start();
         }
@@ -221,6 +221,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         if (forced.isActive()) {
             return;
         }
+        node.withdrawFromElections();
         lease.endPermanently();
         scheduleRenewal.accept(Duration.ZERO);
         List<RaftPeerId> successors = quorum.responsiveFollowers(RECENT_REPLY_WINDOW);
@@ -302,7 +303,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     /** Transfers leadership, and returns whether another node is now the leader. The lease must already have ended. */
     private boolean handOverTo(List<RaftPeerId> successors) {
         long deadline = moments.now().nanos() + tuning.handOverTimeout().toNanos();
-        handover.beginHandover();
+        handover.beginHandover(members.ownName());
         // Record in the raft log that the lease is released, so that the next leader need not wait for it to expire.
         boolean isReleaseCommitted = commitLeadershipLogEntry(new LeadershipLogEntry.LeaseRelease(members.ownName()));
         LOG.debug(

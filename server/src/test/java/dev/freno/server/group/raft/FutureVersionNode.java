@@ -55,7 +55,7 @@ final class FutureVersionNode implements AutoCloseable {
         MovableMoments moments = new MovableMoments();
         BackgroundWorker events = new BackgroundWorker("events", moments);
         RaftPeerClient port = new RaftPeerClient(members, parameters);
-        RaftNode node = new RaftNode(members, parameters, SingleNodeRaftFixture.STEADY, moments);
+        RaftNode node = new RaftNode(members, parameters, SingleNodeRaftFixture.STEADY, member -> false, moments);
         ForcedLeadershipMonitor notForced = new ForcedLeadershipMonitor(false, members, node, port, moments);
         RaftLeadership leadership = new RaftLeadership(
                 members,

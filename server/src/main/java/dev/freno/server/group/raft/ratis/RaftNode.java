@@ -15,12 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -70,6 +72,7 @@ public final class RaftNode implements AutoCloseable {
     private final ConfiguredMembers members;
     private final Parameters parameters;
     private final RaftTuning tuning;
+    private final Predicate<String> isHandingOver;
     private final TimeSource moments;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
@@ -84,11 +87,18 @@ public final class RaftNode implements AutoCloseable {
      * Creates the raft node without starting its server.
      *
      * @param parameters the TLS settings of the raft port
+     * @param isHandingOver whether the named member is giving leadership away; must not block
      */
-    public RaftNode(ConfiguredMembers members, Parameters parameters, RaftTuning tuning, TimeSource moments) {
+    public RaftNode(
+            ConfiguredMembers members,
+            Parameters parameters,
+            RaftTuning tuning,
+            Predicate<String> isHandingOver,
+            TimeSource moments) {
         this.members = members;
         this.parameters = parameters;
         this.tuning = tuning;
+        this.isHandingOver = isHandingOver;
         this.moments = moments;
     }
 
@@ -151,7 +161,8 @@ public final class RaftNode implements AutoCloseable {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, new GrpcServices.Customizer() {
             @Override
             public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-                return builder.intercept(new RaftPortInterceptor(RaftNode.this::lastFlushedIndex, onMessage))
+                return builder.intercept(
+                                new RaftPortInterceptor(RaftNode.this::lastFlushedIndex, onMessage, isHandingOver))
                         .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
                         .channelType(NioServerSocketChannel.class)
                         .bossEventLoopGroup(loop)
@@ -307,6 +318,12 @@ public final class RaftNode implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Keeps this node from starting any further election. The node still votes, and still receives log entries. */
+    public void withdrawFromElections() {
+        var _ = server().leaderElectionManagementAsync(LeaderElectionManagementRequest.newPause(
+                client, members.peerId(), ConfiguredMembers.GROUP, calls.incrementAndGet()));
     }
 
     /** Requests a snapshot if the log has any entry after the latest snapshot. */

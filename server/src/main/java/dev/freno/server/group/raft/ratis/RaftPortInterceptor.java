@@ -5,12 +5,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -23,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gRPC interceptor on the raft port that works around four defects of Ratis 3.3.0:
+ * A gRPC interceptor on the raft port that works around five defects of Ratis 3.3.0:
  *
  * <ul>
  *   <li>Ratis checks a leader's term and appends its entries without holding one lock over both steps. This node could
@@ -36,6 +38,8 @@ import org.slf4j.LoggerFactory;
  *       request is limited to the entries in it.
  *   <li>Ratis uses the sender's file and directory names for a snapshot, which allows path traversal. So all other
  *       names than those of snapshots are rejected, even from members.
+ *   <li>A leader that transfers leadership starts an election if its successor's first heartbeat is late, and can win
+ *       leadership back. So the pre-votes of that node are rejected until the handover has ended.
  * </ul>
  */
 final class RaftPortInterceptor implements ServerInterceptor {
@@ -59,16 +63,19 @@ final class RaftPortInterceptor implements ServerInterceptor {
     private final AtomicBoolean refusedBefore = new AtomicBoolean();
     private final LongSupplier onDisk;
     private final Consumer<Object> onMessage;
+    private final Predicate<String> isHandingOver;
 
     /**
      * Creates the interceptor of the raft port.
      *
      * @param onDisk supplies the index of the last log entry that is flushed to disk
      * @param onMessage receives each message from another node before Ratis handles it; must not block
+     * @param isHandingOver whether the named member is giving leadership away; must not block
      */
-    RaftPortInterceptor(LongSupplier onDisk, Consumer<Object> onMessage) {
+    RaftPortInterceptor(LongSupplier onDisk, Consumer<Object> onMessage, Predicate<String> isHandingOver) {
         this.onDisk = onDisk;
         this.onMessage = onMessage;
+        this.isHandingOver = isHandingOver;
     }
 
     @Override
@@ -94,6 +101,9 @@ final class RaftPortInterceptor implements ServerInterceptor {
                         LOG.warn("refused a snapshot with files outside the snapshot directory: somebody attacks the"
                                 + " raft port");
                     }
+                } else if (isPreVoteOfOldLeader(message)) {
+                    refused = true;
+                    answers.close(Status.ABORTED.withDescription("the candidate is handing over"), new Metadata());
                 } else if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() == 0) {
                     // Raft heartbeats write nothing, so they skip the lock that serializes appends and votes. They must
                     // still arrive while a snapshot is being written.
@@ -105,13 +115,22 @@ final class RaftPortInterceptor implements ServerInterceptor {
 
             @Override
             public void onHalfClose() {
+                if (refused) {
+                    return;
+                }
                 if (votes) {
                     runUnderLock(super::onHalfClose);
-                } else if (!refused) {
+                } else {
                     super.onHalfClose();
                 }
             }
         };
+    }
+
+    private boolean isPreVoteOfOldLeader(Object message) {
+        return message instanceof RequestVoteRequestProto vote
+                && vote.getPreVote()
+                && isHandingOver.test(vote.getServerRequest().getRequestorId().toStringUtf8());
     }
 
     private void runUnderLock(Runnable step) {

@@ -57,7 +57,7 @@ class JobListPrinterTest {
                         456_000,
                         "job",
                         "app3",
-                        "DELETE FROM orders WHERE created < current_date - 90",
+                        "DELETE FROM orders WHERE created < '2021-01-01'",
                         null),
                 new ListedJob(
                         "91c0e5",

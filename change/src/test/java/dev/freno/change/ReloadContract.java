@@ -165,6 +165,21 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
         assertJobContinuesWithoutAWarning();
     }
 
+    /** Regression: the job was refused, because all of its sampled rows were in the dropped partition. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void updateContinuesAfterItsOldestPartitionWasDroppedOrEmptied(boolean isDropped) throws SQLException {
+        createFlags(true);
+        runOneChunk(createJob(SET_FLAG));
+        if (isDropped) {
+            executeSql(isPostgres() ? "DROP TABLE early" : "ALTER TABLE flags DROP PARTITION early");
+        } else {
+            truncatePartition("early");
+        }
+
+        assertJobContinuesWithoutAWarning();
+    }
+
     /** Regression: a later statement hid the TRUNCATE, so the job skipped the first rows, and reported success. */
     @Test
     void updateIsRefusedAfterALoadThatEndsWithAGrantOrAMigration() throws SQLException {

@@ -329,17 +329,26 @@ public final class TableReloadDetector {
             throws SQLException {
         String from = dialect.selectNewPartitions(connection, plan.key().table(), sample.storage());
         List<RowKey> keys = decodeKeys(sample.rows());
-        Map<RowKey, String> found = from.isEmpty()
-                ? Map.of()
-                : readRowHashes(connection, from, "", "TRUE", new ChunkRows.ByKeys(keys), keys.size());
+        Map<RowKey, String> found = readRowHashes(connection, from, keys);
         if (found.isEmpty()) {
             // If no sampled key is left, their partition may have been loaded with other keys.
-            return readRowHashes(connection, keys).isEmpty() ? Finding.UNCLEAR : judgeSameStorage(allRows);
+            boolean mayHaveOtherKeys = readRowHashes(connection, keys).isEmpty()
+                    && !isPurgedUpTo(connection, keys.get(keys.size() - 1), from);
+            return mayHaveOtherKeys ? Finding.UNCLEAR : judgeSameStorage(allRows);
         }
         List<TableSample.Row> inNewPartitions = sample.rows().stream()
                 .filter(row -> found.containsKey(RowKey.decode(row.key())))
                 .toList();
         return judgeNewStorage(compareRows(connection, inNewPartitions));
+    }
+
+    /** Returns whether the table now begins after a key, in an old partition, as when its oldest month was dropped. */
+    private boolean isPurgedUpTo(Connection connection, RowKey key, String newPartitions) throws SQLException {
+        RowKey last = plan.key().supportsKeysetPagination() ? plan.key().queryLastKey(connection) : null;
+        RowKey first = last == null ? null : plan.key().queryKeyAtOffset(connection, null, last, 1);
+        return first != null
+                && plan.key().queryKeyAtOffset(connection, null, key, 1) == null
+                && readRowHashes(connection, newPartitions, List.of(first)).isEmpty();
     }
 
     private SampleComparison compareRows(Connection connection, List<TableSample.Row> sampled) throws SQLException {
@@ -406,9 +415,14 @@ public final class TableReloadDetector {
     }
 
     private Map<RowKey, String> readRowHashes(Connection connection, List<RowKey> keys) throws SQLException {
-        return keys.isEmpty()
+        return readRowHashes(connection, plan.key().table(), keys);
+    }
+
+    private Map<RowKey, String> readRowHashes(Connection connection, String from, List<RowKey> keys)
+            throws SQLException {
+        return from.isEmpty() || keys.isEmpty()
                 ? Map.of()
-                : readRowHashes(connection, plan.key().table(), "", "TRUE", new ChunkRows.ByKeys(keys), keys.size());
+                : readRowHashes(connection, from, "", "TRUE", new ChunkRows.ByKeys(keys), keys.size());
     }
 
     private Map<RowKey, String> readRowHashes(

@@ -142,6 +142,21 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
         assertOnlyRowsAfterTheCheckpointHaveFlags();
     }
 
+    /** Regression: the date had no quotes, so MySQL read it as a subtraction, and the limit excluded no row. */
+    @Test
+    void refusalPrintsItsLimitAsSqlLiterals() throws SQLException {
+        executeSql(
+                "CREATE TABLE flags (id INT, flag INT, due DATE, owner VARCHAR(9), PRIMARY KEY (due, owner, id))",
+                LOAD.replace("n, 0", "n, 0, '2020-01-01', 'O''Neil'"));
+        runOneChunk(createJob(SET_FLAG));
+        executeSql("UPDATE flags SET flag = 7 WHERE flag = 1");
+        rewriteFlags();
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(SET_FLAG)))
+                .withMessageContaining("is above ('2020-01-01', 'O''Neil', 100)");
+    }
+
     @Test
     void updateContinuesAfterARewriteIfSomeChangesRemain() throws SQLException {
         createFlags(false);

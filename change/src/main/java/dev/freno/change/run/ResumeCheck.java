@@ -13,6 +13,7 @@ import dev.freno.change.chunk.find.KeyListChunker;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.syntax.SqlTokenizer;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.Dialect;
 import dev.freno.change.table.RowKey;
@@ -168,10 +169,21 @@ final class ResumeCheck {
                         || !checkpoint.postponed().isEmpty()
                 ? ""
                 : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
-                        + ") is above (" + RowKey.decode(at) + ")";
+                        + ") is above (" + formatKey(plan, saved, RowKey.decode(at)) + ")";
         return new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
                 + ". Nothing was changed now. To start at the first row, give the job another name with --name"
                 + describeRestartPrecaution(plan) + rest);
+    }
+
+    /** The column types are only known if the plan still has the checkpoint's key. */
+    private static String formatKey(ChangePlan plan, SavedCheckpoint saved, RowKey key) {
+        boolean hasSameKey = saved.table().equals(plan.key().table())
+                && saved.checkpoint().keyColumns().equals(keyColumns(plan));
+        if (!hasSameKey) {
+            return key.toString();
+        }
+        SqlTokenizer syntax = plan.statements().get(0).syntax;
+        return syntax.inlineParametersAsLiterals(plan.key().valueList(key));
     }
 
     /**

@@ -193,6 +193,17 @@ public final class TableKey {
         return isUnique ? String.join(", ", columnNames()) : NO_KEY;
     }
 
+    /** Returns {@code ?, ?} with the values of a row's key, to be printed as literals such as {@code '2020-01-01', 7}. */
+    public Condition valueList(RowKey key) {
+        List<Parameter> values = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            Column column = columns.get(i);
+            int sqlType = column.isWholeNumber() ? Types.DECIMAL : column.sqlType();
+            values.add(new Parameter(sqlType, key.parts().get(i)));
+        }
+        return new Condition(commaSeparatedColumns(columns, column -> "?"), values);
+    }
+
     /** Returns the table's key with the columns that a checkpoint recorded, or this key if that key was dropped. */
     public TableKey findKeyWithColumns(Connection connection, String description) throws SQLException {
         if (description.equals(columnNamesForCheckpoint())) {

@@ -90,6 +90,9 @@ final class EmptiedRaftFilesIT {
     private static void followAdvice(RaftNodes nodes, int node) throws Exception {
         String error = String.valueOf(catchThrowable(() -> nodes.open(node)));
         assertThat(error).contains("term and vote are lost", BEFORE_COMMAND);
+        assertThat(nodes.fixtureOf(node).logDirectory().resolve("raft-meta"))
+                .as("the command keeps the owner only of a file that exists")
+                .isEmptyFile();
         String command = error.substring(error.indexOf(BEFORE_COMMAND) + BEFORE_COMMAND.length());
         assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
     }

@@ -57,6 +57,10 @@ public final class FullDiskRecovery {
         Path file = termFile(group);
         boolean isLost = Files.exists(file) ? Files.size(file) == 0 : hasLogEntries(group);
         if (isLost) {
+            if (Files.notExists(file)) {
+                // If root's command created the file, a umask such as 027 would make it unreadable for this node.
+                Files.createFile(file);
+            }
             throw new UnusableRaftDataException("this node's raft term and vote are lost, because " + file
                     + " is empty or missing. freno 1.9.0 and earlier emptied that file on a full disk. The rules are"
                     + " in other files, so keep the data directory. Give each node that has this error a term in"

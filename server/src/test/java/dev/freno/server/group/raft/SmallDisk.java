@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -41,12 +42,24 @@ final class SmallDisk implements AutoCloseable {
 
     /** Fills the disk. As beside a runaway log, replacing a file frees no room: a hard link keeps its blocks in use. */
     void fill() throws IOException {
-        try (Stream<Path> files = Files.walk(root.resolve("data"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Files.createLink(root.resolve(UUID.randomUUID().toString()), file);
-            }
-        }
+        linkFiles(root.resolve("data"));
         assertThatIOException().isThrownBy(() -> Files.write(root.resolve("filler"), new byte[BYTES]));
+    }
+
+    private void linkFiles(Path path) throws IOException {
+        try {
+            if (Files.isDirectory(path)) {
+                try (Stream<Path> entries = Files.list(path)) {
+                    for (Path entry : entries.toList()) {
+                        linkFiles(entry);
+                    }
+                }
+            } else {
+                Files.createLink(root.resolve(UUID.randomUUID().toString()), path);
+            }
+        } catch (NoSuchFileException ignored) {
+            // The running node has just renamed a temporary file.
+        }
     }
 
     /** Leaves this many bytes free, rounded up to whole blocks. */

@@ -250,7 +250,13 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
             executeSql("SET GLOBAL server_id = @@global.server_id + 1");
         }
 
-        assertJobContinuesWithoutAWarning();
+        try {
+            assertJobContinuesWithoutAWarning();
+        } finally {
+            if (!isPostgres()) {
+                executeSql("SET GLOBAL server_id = @@global.server_id - 1");
+            }
+        }
     }
 
     @ParameterizedTest

@@ -69,7 +69,7 @@ export class Permission {
 
   /**
    * @param {string} app
-   * @param {string | string[]} store
+   * @param {string | readonly string[]} store
    * @param {{ longestWait?: number, longestHold?: number, lowPriority?: boolean }} [options] after longestWait, in
    *   seconds, a wait throws a NotPermittedError. After longestHold seconds of refusals, it throws a HeldError; waiting
    *   for a turn does not count as a refusal. With lowPriority, other apps go first
@@ -85,7 +85,7 @@ export class Permission {
    * transactions: they would keep their locks during the wait.
    *
    * @template T
-   * @param {() => T | Promise<T>} chunk
+   * @param {() => T | PromiseLike<T>} chunk
    * @returns {Promise<T>}
    */
   async turn(chunk) {

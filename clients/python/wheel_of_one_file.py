@@ -20,7 +20,9 @@ def build_wheel(directory: str, config_settings: Any = None, metadata_directory:
     version = match[1]
     about = f"freno_client-{version}.dist-info"
     files = {
-        "freno.py": client,
+        # Type checkers ignore an installed module, unless the module is a package with the marker py.typed (PEP 561).
+        "freno/__init__.py": client,
+        "freno/py.typed": "",
         f"{about}/METADATA": f"""Metadata-Version: 2.1
 Name: freno-client
 Version: {version}

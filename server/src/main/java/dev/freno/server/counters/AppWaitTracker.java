@@ -9,6 +9,8 @@ import dev.freno.core.turn.TurnLimit;
 import dev.freno.server.counters.WaitCauseFinder.Obstacle;
 import dev.freno.server.responses.AppAtWork;
 import dev.freno.server.stores.turn.TurnStatus;
+import java.time.Duration;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,9 @@ final class AppWaitTracker {
     /** After this time without a check, an app is no longer at work. */
     private static final long GIVE_UP_MILLIS = (RetryAfter.LONGEST_SECONDS + 10) * 1_000L;
 
+    /** Jobs that have finished look like blocked ones, and must not pile up during an overload that never ends. */
+    private static final long MAX_BLOCKED_MILLIS = Duration.ofHours(1).toMillis();
+
     private final CheckRequest plainCheck;
     private final StoreKey store;
     private final WaitCauseFinder causes;
@@ -40,6 +45,9 @@ final class AppWaitTracker {
     private long silentMillis;
     private long grantedTurns;
     private long noTurnMillis;
+
+    /** Whether the app's last check was allowed, shortly before or during the present overload of the primary. */
+    private boolean mayBeBlocked;
 
     /** An app's latest verdict, turns and held checks at the time of one sample. */
     static final class Observation {
@@ -61,7 +69,7 @@ final class AppWaitTracker {
     }
 
     /** Accounts for the {@code millis} since the previous sample. */
-    void addSample(Observation seen, long millis, Moment now) {
+    void addSample(Observation seen, Set<StoreKey> overloadedStores, long millis, Moment now) {
         int waiting = Math.max(seen.heldChecks, seen.turns.waiting());
         int workers = waiting + seen.turns.running();
         silentMillis += millis;
@@ -73,6 +81,9 @@ final class AppWaitTracker {
                     ? null
                     : causes.findInVerdict(seen.latestVerdict, store, now);
         }
+        mayBeBlocked = overloadedStores.contains(store)
+                && refusal == null
+                && (mayBeBlocked || silentMillis < 1_000L * PrimaryTracker.QUEUE_BUILDUP_SECONDS);
 
         Obstacle obstacle =
                 waiting == 0 ? refusal : seen.heldBy == null ? WaitCauseFinder.findInTurns(seen.turns) : seen.heldBy;
@@ -120,7 +131,7 @@ final class AppWaitTracker {
     }
 
     boolean hasEnded() {
-        return silentMillis > GIVE_UP_MILLIS;
+        return silentMillis > (mayBeBlocked ? MAX_BLOCKED_MILLIS : GIVE_UP_MILLIS);
     }
 
     boolean isPacedByPrimary() {
@@ -137,14 +148,20 @@ final class AppWaitTracker {
         int workers = recentWork.countWorkers();
         long turns = recentWork.countTurns();
         boolean takesTurns = turnsOfStore > 0 && (turns > 0 || workers > 0);
+        long silentSeconds = roundDownToSeconds(silentMillis);
+        String silence = mayBeBlocked && silentSeconds > 0 ? "may be blocked on the primary" : "";
         return new AppAtWork(
                 plainCheck.app(),
                 store.toString(),
                 workers,
                 takesTurns ? Double.valueOf(Math.round(100.0 * turns / turnsOfStore) / 100.0) : null,
                 cause == null ? "" : cause.kind().name(),
-                cause == null ? "" : cause.describe(),
-                silentMillis / 10_000 * 10,
-                noTurnMillis / 10_000 * 10);
+                cause == null ? silence : cause.describe(),
+                silentSeconds,
+                roundDownToSeconds(noTurnMillis));
+    }
+
+    private static long roundDownToSeconds(long millis) {
+        return millis / 1_000 / AppAtWork.ROUNDED_SECONDS * AppAtWork.ROUNDED_SECONDS;
     }
 }

@@ -15,8 +15,10 @@ import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the load of each store's primary: in words, as metrics, and as an event. Thread-safe. */
@@ -42,16 +44,25 @@ public final class PrimaryMonitor {
 
     public synchronized void takeSample(EventPublisher events, Moment now) {
         trackers.keySet().removeIf(store -> stores.findStore(store) == null);
+        Set<StoreKey> overloaded = new HashSet<>();
         for (LiveStore store : stores.allStores()) {
+            PrimaryTracker tracker = trackerOf(store);
             PrimaryLoad load = readLoad(store, now);
-            List<AppAtWork> apps = load != null && load.isOverloaded() ? waits.listAppsAtWork(store.key()) : List.of();
-            if (trackerOf(store).recordSample(load, apps, now.nanos()) && load != null) {
-                events.publish(new Event.PrimaryOverloaded(
-                        store.key(),
-                        load,
-                        apps.stream().map(AppAtWork::app).sorted().toList()));
+            boolean isOverloaded = load != null && load.isOverloaded();
+            List<AppAtWork> apps = isOverloaded ? waits.listAppsAtWork(store.key()) : List.of();
+            if (tracker.recordSample(load, apps, now.nanos()) && load != null) {
+                events.publish(
+                        new Event.PrimaryOverloaded(store.key(), load, PrimaryTracker.listInvolvedApps(load, apps)));
+            }
+            if (isOverloaded || tracker.hasLastingOverload()) {
+                overloaded.add(store.key());
+            }
+            if (tracker.hasLastingOverload() && !apps.isEmpty()) {
+                // Blocked jobs send no check, and a dormant store counts no sessions.
+                store.onDemandProbing().postponeDormancy(now.nanos());
             }
         }
+        waits.setOverloadedStores(overloaded);
     }
 
     private PrimaryTracker trackerOf(LiveStore store) {
@@ -102,7 +113,10 @@ public final class PrimaryMonitor {
             if (load != null) {
                 metrics.addSample("freno_primary_active_sessions", load.activeSessions(), name);
                 metrics.addSample("freno_primary_usual_sessions", load.usualSessions(), name);
-                metrics.addSample("freno_primary_overloaded", trackerOf(store).hasLastingOverload() ? 1 : 0, name);
+            }
+            boolean isAlerting = group.isLeader() && trackerOf(store).hasLastingOverload();
+            if (load != null || isAlerting) {
+                metrics.addSample("freno_primary_overloaded", isAlerting ? 1 : 0, name);
             }
         }
     }

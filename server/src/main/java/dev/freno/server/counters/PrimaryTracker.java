@@ -15,6 +15,15 @@ final class PrimaryTracker {
     /** An overload that returns within this time is the same incident, and causes no second event. */
     private static final long CALM_NANOS = Duration.ofMinutes(1).toNanos();
 
+    /** A job that waits for a lock sends no check, and the queue behind that lock can take this long to build up. */
+    static final int QUEUE_BUILDUP_SECONDS = 30;
+
+    /** The alert outlasts a shorter gap, as after missed counts, when the time of an overload starts anew. */
+    private static final int CALM_SAMPLES = 5;
+
+    /** A stalled primary may be too slow for a count, so the alert outlasts missing counts for this time. */
+    private static final long UNCOUNTED_NANOS = Duration.ofMinutes(10).toNanos();
+
     /** A job regains its speed within about this time after a surge. */
     private static final int LONG_HOLD_SECONDS = 60;
 
@@ -27,6 +36,7 @@ final class PrimaryTracker {
     private boolean hasLastingOverload;
     private boolean isReported;
     private long overloadedAtNanos;
+    private int calmSamples;
 
     /** The app that last sent plain checks during an overload. */
     private @Nullable String plainApp;
@@ -40,12 +50,14 @@ final class PrimaryTracker {
      */
     boolean recordSample(@Nullable PrimaryLoad load, List<AppAtWork> apps, long nowNanos) {
         if (load == null || !load.isOverloaded()) {
-            hasLastingOverload = false;
+            calmSamples = load == null ? 0 : Math.min(CALM_SAMPLES, calmSamples + 1);
+            hasLastingOverload &= calmSamples < CALM_SAMPLES && nowNanos - overloadedAtNanos < UNCOUNTED_NANOS;
             return false;
         }
-        if (nowNanos - overloadedAtNanos > CALM_NANOS) {
+        if (!hasLastingOverload && nowNanos - overloadedAtNanos > CALM_NANOS) {
             isReported = false;
         }
+        calmSamples = 0;
         overloadedAtNanos = nowNanos;
         apps.stream()
                 .filter(PrimaryTracker::sendsPlainChecks)
@@ -56,11 +68,21 @@ final class PrimaryTracker {
                     plainApp = app;
                     plainAppAtNanos = nowNanos;
                 });
-        hasLastingOverload = load.overloadedSeconds() >= LASTING_SECONDS
-                && apps.stream().anyMatch(app -> app.silentSeconds() < LASTING_SECONDS);
+        hasLastingOverload |= load.overloadedSeconds() >= LASTING_SECONDS
+                && !listInvolvedApps(load, apps).isEmpty();
         boolean isNew = hasLastingOverload && !isReported;
         isReported |= isNew;
         return isNew;
+    }
+
+    /** Returns the sorted names of the apps that have asked during the overload, or while its queue built up. */
+    static List<String> listInvolvedApps(PrimaryLoad load, List<AppAtWork> apps) {
+        return apps.stream()
+                .filter(app -> app.silentSeconds() + AppAtWork.ROUNDED_SECONDS
+                        <= load.overloadedSeconds() + QUEUE_BUILDUP_SECONDS)
+                .map(AppAtWork::app)
+                .sorted()
+                .toList();
     }
 
     private static boolean sendsPlainChecks(AppAtWork app) {
@@ -69,7 +91,7 @@ final class PrimaryTracker {
         return app.turnShare() == null && app.workers() == 0 && app.silentSeconds() == 0 && !isHeldByRule;
     }
 
-    /** Returns whether the primary has been overloaded for half a minute, in which a job has asked. */
+    /** Returns whether an overload that involves a job has lasted for half a minute, and has not ended since. */
     boolean hasLastingOverload() {
         return hasLastingOverload;
     }

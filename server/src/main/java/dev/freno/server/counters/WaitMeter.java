@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,6 +55,7 @@ public final class WaitMeter {
     private final SequencedMap<Series, Long> totalMillis = new LinkedHashMap<>();
     private final List<Consumer<List<Wait>>> listeners = new ArrayList<>();
     private final List<Wait> waitsOfSample = new ArrayList<>();
+    private Set<StoreKey> overloadedStores = Set.of();
     private long sampledMillis;
 
     /**
@@ -87,6 +89,11 @@ public final class WaitMeter {
         listeners.add(listener);
     }
 
+    /** Sets the stores whose primary is overloaded. Their silent apps stay listed, because those may be blocked. */
+    synchronized void setOverloadedStores(Set<StoreKey> stores) {
+        overloadedStores = stores;
+    }
+
     public synchronized void takeSample(Moment now) {
         long nowMillis = TimeUnit.NANOSECONDS.toMillis(now.nanos());
         long millis = Math.min(nowMillis - sampledMillis, MAX_SAMPLE_MILLIS);
@@ -100,7 +107,8 @@ public final class WaitMeter {
             }
         }
         Observation nothing = new Observation();
-        trackers.forEach((pair, tracker) -> tracker.addSample(observations.getOrDefault(pair, nothing), millis, now));
+        trackers.forEach((pair, tracker) ->
+                tracker.addSample(observations.getOrDefault(pair, nothing), overloadedStores, millis, now));
         trackers.values().removeIf(AppWaitTracker::hasEnded);
 
         List<Wait> waits = List.copyOf(waitsOfSample);
@@ -152,7 +160,7 @@ public final class WaitMeter {
         }
     }
 
-    /** Returns the apps that have a waiting check, or have sent a check within about a minute, by store. */
+    /** Returns the apps that have a waiting check, have sent a check within about a minute, or may be blocked, by store. */
     public synchronized Map<StoreKey, List<AppAtWork>> listAppsAtWork() {
         Map<StoreKey, List<AppWaitTracker>> byStore = new HashMap<>();
         trackers.forEach((pair, tracker) ->

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param workers the workers that have a turn or a waiting check; 0 if the app sends only plain checks
  * @param turnShare the app's share of the store's recent turns, from 0 to 1; null if the app takes no turns
  * @param cause the name of the {@code WaitCause.Kind} that slows the app most; empty if nothing does
- * @param slowedBy that cause as a phrase
+ * @param slowedBy that cause as a phrase; without a cause, a note if the app may be blocked on an overloaded primary
  * @param silentSeconds the time since the app's last check, rounded down to tens
  * @param noTurnSeconds for how long the workers have waited without getting a single turn, rounded down to tens
  */
@@ -28,6 +28,9 @@ public record AppAtWork(
         long noTurnSeconds)
         implements JsonWritable {
     public static final String FIELD = "Work";
+
+    /** {@code silentSeconds} and {@code noTurnSeconds} are multiples of this number. */
+    public static final int ROUNDED_SECONDS = 10;
 
     /** Reads all apps at work from a response of {@code /now}. A leader before 1.6 reports none. */
     public static List<AppAtWork> listFromJson(JsonFields now) {

@@ -6,6 +6,7 @@ import dev.freno.core.primary.PrimaryLoad;
 import dev.freno.server.responses.AppAtWork;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PrimaryTrackerTest {
@@ -26,11 +27,38 @@ class PrimaryTrackerTest {
         return events;
     }
 
+    private void recordSamples(int seconds, @Nullable PrimaryLoad load) {
+        for (int second = 0; second < seconds; second++) {
+            nowNanos += PrimaryMonitor.INTERVAL.toNanos();
+            assertThat(tracker.recordSample(load, List.of(), nowNanos)).isFalse();
+        }
+    }
+
+    /** Regression: the alert was resolved in the middle of a stall. */
+    @Test
+    void alertOutlastsMissingCountsAndEndsWithTheOverload() {
+        overloadFor(30, WITH_TURNS);
+        recordSamples(120, null);
+        assertThat(tracker.hasLastingOverload()).isTrue();
+        assertThat(overloadFor(40, WITH_TURNS)).isZero();
+
+        recordSamples(5, CALM);
+        assertThat(tracker.hasLastingOverload()).isFalse();
+    }
+
+    @Test
+    void alertEndsIfTheCountsDoNotReturn() {
+        overloadFor(30, WITH_TURNS);
+        recordSamples(600, null);
+
+        assertThat(tracker.hasLastingOverload()).isFalse();
+    }
+
     @Test
     void eachIncidentCausesOneEvent() {
         assertThat(overloadFor(300, WITH_TURNS)).isEqualTo(1);
         assertThat(overloadFor(300, WITH_TURNS)).isZero();
-        nowNanos += Duration.ofMinutes(2).toNanos();
+        recordSamples(120, CALM);
         assertThat(overloadFor(30, WITH_TURNS)).isEqualTo(1);
     }
 

@@ -35,8 +35,8 @@ final class MetricCatalog {
             the leader has this series, while it has a fresh count.
             freno_primary_usual_sessions | store | | The primary's mean active sessions while no turn runs.
             freno_primary_capacity_sessions | store | | The store's `Capacity`, if it has one.
-            freno_primary_overloaded | store | | 1 if the sessions have stayed at or above the capacity, or else far above \
-            the usual number, for 30 seconds while jobs ask; otherwise 0.
+            freno_primary_overloaded | store | | 1 from the 30th second of an overload of the primary until its end, if a \
+            job has asked during the overload or up to 30 seconds before; otherwise 0.
             freno_app_wait_seconds_total | app, store, cause | | Time that the app's average worker has waited, by \
             cause, such as LAG, THROTTLE, PAUSE, TURN_REPLICA or NO_LEADER. Several nodes can count the same time, \
             so combine nodes with max. At most %d series.

@@ -320,6 +320,11 @@ public final class OnDemandProbing implements ProbeSchedule.RecentClientRequests
         return true;
     }
 
+    /** Keeps the store from becoming dormant, as a check would, but does not wake a dormant store. Thread-safe. */
+    public void postponeDormancy(long nowNanos) {
+        lastCheckNanos = nowNanos;
+    }
+
     private long lastCheckTimeResolutionNanos() {
         return dormantAfter == null
                 ? CHECK_TIME_RESOLUTION_NANOS

@@ -256,4 +256,14 @@ class OnDemandProbingTest {
         readings.awaitNewReadings().toCompletableFuture().complete(null);
         assertThat(isDone(readings.awaitNewReadings())).isFalse();
     }
+
+    @Test
+    void postponedDormancyBeginsAMinuteLater() {
+        long minute = Duration.ofMinutes(1).toNanos();
+        var probing = new OnDemandProbing(Duration.ofMinutes(1), IdleStoreSettings.WAKE_LIMIT, 0);
+        probing.postponeDormancy(minute);
+
+        assertThat(probing.becomeDormantIfIdle(2 * minute)).isFalse();
+        assertThat(probing.becomeDormantIfIdle(3 * minute)).isTrue();
+    }
 }

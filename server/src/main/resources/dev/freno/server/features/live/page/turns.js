@@ -12,13 +12,13 @@ const limits = {
 };
 
 /** One sentence about an app on a store: its workers, its share of the turns, and what slows it. */
-export function describeWork({ store, work: { workers, turnShare, slowedBy, silentSeconds, noTurnSeconds } }) {
+export function describeWork({ store, work: { workers, turnShare, cause, slowedBy, silentSeconds, noTurnSeconds } }) {
   const facts = [
     workers > 0 && `${workers} ${workers === 1 ? "worker" : "workers"}`,
     turnShare != null && `${words.percent(turnShare)} of the turns`,
     noTurnSeconds > 0 && `no turn for ${words.span(1000 * noTurnSeconds)}`,
     silentSeconds > 0 && `no check for ${silentSeconds} s`,
-    slowedBy ? `slowed by ${slowedBy}` : !silentSeconds && "runs freely",
+    cause ? `slowed by ${slowedBy}` : slowedBy || (!silentSeconds && "runs freely"),
   ];
   return `On ${words.short(store)}: ${facts.filter(Boolean).join(", ")}`;
 }

@@ -42,10 +42,11 @@ export const describeAppsPacedByPrimary = (apps) =>
   );
 
 /**
- * An app that has sent no check for ten seconds is at work only if it sleeps after a refusal.
+ * An app that has sent no check for ten seconds is at work only if it sleeps after a refusal, or may be blocked.
  * @type {(use: AppOnStore) => boolean}
  */
-const isAtWork = (use) => (use.work ? use.work.silentSeconds === 0 || use.work.cause !== "" : waitsForStore(use));
+const isAtWork = (use) =>
+  use.work ? use.work.silentSeconds === 0 || Boolean(use.work.cause || use.work.slowedBy) : waitsForStore(use);
 
 /**
  * Returns a headline such as "3 apps at work, 1 gets no turn".

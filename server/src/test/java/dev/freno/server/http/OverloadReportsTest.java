@@ -1,0 +1,87 @@
+package dev.freno.server.http;
+
+import static dev.freno.server.http.StoreWithTurns.CHECK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.server.events.Event;
+import dev.freno.server.responses.AppAtWork;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the event, the alert and the list of apps during an overload, on a clock that only the test advances. */
+class OverloadReportsTest {
+    private final TestNode node = new TestNode();
+    private final StoreWithTurns store = new StoreWithTurns(node);
+    private final List<Event> events = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private void sampleSessions(int sessions, int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            store.keepSessionsActive(sessions, 1);
+            node.counters.waitMeter().takeSample(node.moments.now());
+            node.counters.primaryMonitor().takeSample(events::add, node.moments.now());
+        }
+    }
+
+    private void sendAllowedCheck() throws IOException {
+        store.recordLag(0);
+        assertThat(node.get(CHECK).status()).isEqualTo(200);
+    }
+
+    private List<AppAtWork> listApps() {
+        return node.counters.waitMeter().listAppsAtWork().values().stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private boolean isAlerting() {
+        return node.metricValue("freno_primary_overloaded.mysql/main1") == 1;
+    }
+
+    /** Regression: a job that waited for a lock caused no event and no alert, and vanished from the list of apps. */
+    @Test
+    void blockedJobIsReportedUntilTheOverloadEnds() throws IOException {
+        sampleSessions(2, 60);
+        sendAllowedCheck();
+        sampleSessions(2, 10);
+        sampleSessions(17, 200);
+
+        assertThat(events).map(Event::text).singleElement().asString().contains("purge");
+        assertThat(isAlerting()).isTrue();
+        assertThat(listApps()).map(AppAtWork::slowedBy).containsExactly("may be blocked on the primary");
+
+        sampleSessions(2, 10);
+        assertThat(isAlerting()).isFalse();
+        assertThat(listApps()).isEmpty();
+    }
+
+    @Test
+    void jobThatEndedWellBeforeAnOverloadCausesNoAlert() throws IOException {
+        sampleSessions(2, 60);
+        sendAllowedCheck();
+        sampleSessions(2, 35);
+        sampleSessions(17, 100);
+
+        assertThat(events).isEmpty();
+        assertThat(isAlerting()).isFalse();
+        assertThat(listApps()).isEmpty();
+    }
+
+    @Test
+    void silentAppLeavesTheListOfAnOverloadThatNeverEnds() throws IOException {
+        sampleSessions(2, 60);
+        sendAllowedCheck();
+        sampleSessions(17, 3_590);
+        assertThat(listApps()).hasSize(1);
+        sampleSessions(17, 12);
+
+        assertThat(listApps()).isEmpty();
+    }
+}

@@ -2,9 +2,12 @@ package dev.freno.server.counters;
 
 import dev.freno.core.primary.PrimaryLoad;
 import dev.freno.server.events.DurationText;
+import dev.freno.server.events.EventText;
 import dev.freno.server.responses.AppAtWork;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the load of one primary, to report each lasting overload once, and to advise a capacity. Not thread-safe. */
@@ -38,8 +41,8 @@ final class PrimaryTracker {
     private long overloadedAtNanos;
     private int calmSamples;
 
-    /** The app that last sent plain checks during an overload. */
-    private @Nullable String plainApp;
+    /** The apps that sent plain checks during the latest overload that had any. A count does not show whose sessions it has. */
+    private final SortedSet<String> plainApps = new TreeSet<>();
 
     private long plainAppAtNanos;
 
@@ -59,20 +62,27 @@ final class PrimaryTracker {
         }
         calmSamples = 0;
         overloadedAtNanos = nowNanos;
-        apps.stream()
-                .filter(PrimaryTracker::sendsPlainChecks)
-                .map(AppAtWork::app)
-                .sorted()
-                .findFirst()
-                .ifPresent(app -> {
-                    plainApp = app;
-                    plainAppAtNanos = nowNanos;
-                });
+        recordPlainApps(apps, nowNanos);
         hasLastingOverload |= load.overloadedSeconds() >= LASTING_SECONDS
                 && !listInvolvedApps(load, apps).isEmpty();
         boolean isNew = hasLastingOverload && !isReported;
         isReported |= isNew;
         return isNew;
+    }
+
+    /** Keeps an app that was throttled meanwhile, whose queue would otherwise be blamed on the remaining apps. */
+    private void recordPlainApps(List<AppAtWork> apps, long nowNanos) {
+        for (AppAtWork app : apps) {
+            if (sendsPlainChecks(app)) {
+                if (nowNanos - plainAppAtNanos > CALM_NANOS) {
+                    plainApps.clear();
+                }
+                if (plainApps.size() < CheckCounters.MAX_APPS) {
+                    plainApps.add(app.app());
+                }
+                plainAppAtNanos = nowNanos;
+            }
+        }
     }
 
     /** Returns the sorted names of the apps that have asked during the overload, or while its queue built up. */
@@ -106,9 +116,10 @@ final class PrimaryTracker {
                             + " fast all the same, as when sessions wait for a synchronous replica, the capacity is too low"
                     : null;
         }
-        if (plainApp != null && nowNanos - plainAppAtNanos < ADVICE_NANOS) {
-            return "The primary was overloaded while " + plainApp
-                    + " sent plain checks, which freno holds back only with a capacity. " + SET_CAPACITY;
+        if (!plainApps.isEmpty() && nowNanos - plainAppAtNanos < ADVICE_NANOS) {
+            return "The primary was overloaded while " + EventText.describeApps(plainApps)
+                    + " asked without taking turns. For such apps, freno protects the primary only with a capacity. "
+                    + SET_CAPACITY;
         }
         return load.heldSeconds() >= LONG_HOLD_SECONDS
                 ? "For " + DurationText.formatDuration(Math.round(1_000 * load.heldSeconds()))

@@ -21,6 +21,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /** Builds the phrases that describe stores, hosts and rules in events and in responses to commands. Stateless. */
 public final class EventText {
     private static final int MAX_NAMED = 3;
+
+    private static final int MAX_NAMED_APPS = 8;
     private static final String TIME_IS_OVER = ": its time has ended";
 
     private EventText() {}
@@ -59,7 +62,13 @@ public final class EventText {
     static String describeOverload(PrimaryLoad load, List<String> apps) {
         return "the primary has been overloaded for "
                 + DurationText.formatDuration(Math.round(1_000 * load.overloadedSeconds())) + ", with "
-                + describeSessions(load) + formatList("; apps at work: ", apps);
+                + describeSessions(load) + "; apps at work: "
+                + (apps.size() > MAX_NAMED_APPS ? Integer.toString(apps.size()) : describeApps(apps));
+    }
+
+    /** Names all apps, or only counts them if they are many. A part of the names would blame those apps alone. */
+    public static String describeApps(Collection<String> apps) {
+        return apps.size() > MAX_NAMED_APPS ? apps.size() + " apps" : String.join(", ", apps);
     }
 
     /** Describes a database account that writes to a store while its apps send no checks. */

@@ -6,6 +6,7 @@ import dev.freno.core.primary.PrimaryLoad;
 import dev.freno.server.responses.AppAtWork;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +76,7 @@ class PrimaryTrackerTest {
         assertThat(tracker.findAdvice(CALM, nowNanos)).isNull();
 
         overloadFor(10, PLAIN);
-        assertThat(tracker.findAdvice(CALM, nowNanos)).contains("gh-ost sent plain checks", "--capacity");
+        assertThat(tracker.findAdvice(CALM, nowNanos)).contains("gh-ost asked without taking turns", "--capacity");
         assertThat(tracker.findAdvice(new PrimaryLoad(2, 2, 8, 0, 0), nowNanos)).isNull();
         assertThat(tracker.findAdvice(CALM, nowNanos + Duration.ofHours(1).toNanos()))
                 .isNull();
@@ -92,5 +93,28 @@ class PrimaryTrackerTest {
         assertThat(tracker.findAdvice(new PrimaryLoad(8, 2, 8, 0, 0), 0)).isNull();
         assertThat(tracker.findAdvice(new PrimaryLoad(8, 8, 8, 0, 0), 0)).contains("too low");
         assertThat(tracker.findAdvice(new PrimaryLoad(12, 2, 8, 40, 0), 0)).contains("too low");
+    }
+
+    private static AppAtWork plainApp(String name) {
+        return new AppAtWork(name, "mysql/main1", 0, null, "", "", 0, 0);
+    }
+
+    /** Regression: the advice blamed the app that comes first in the alphabet. */
+    @Test
+    void adviceNamesAllAppsOfTheLatestOverloadEvenIfOneHasStopped() {
+        overloadFor(10, PLAIN);
+        recordSamples(120, CALM);
+        overloadFor(10, plainApp("cleanup"), plainApp("audit"));
+        overloadFor(10, plainApp("audit"));
+
+        assertThat(tracker.findAdvice(CALM, nowNanos)).contains("while audit, cleanup asked");
+    }
+
+    @Test
+    void manyAppsAreCountedUpToALimitAndNoneIsNamed() {
+        overloadFor(
+                10, IntStream.range(0, 500).mapToObj(i -> plainApp("app" + i)).toArray(AppAtWork[]::new));
+
+        assertThat(tracker.findAdvice(CALM, nowNanos)).contains("while " + CheckCounters.MAX_APPS + " apps asked");
     }
 }

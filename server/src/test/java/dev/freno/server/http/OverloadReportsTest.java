@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the event, the alert and the list of apps during an overload, on a clock that only the test advances. */
 class OverloadReportsTest {
@@ -83,5 +85,19 @@ class OverloadReportsTest {
         sampleSessions(17, 12);
 
         assertThat(listApps()).isEmpty();
+    }
+
+    /** Regression: the event named only the first three apps of the alphabet. */
+    @ParameterizedTest
+    @CsvSource({"4, 'app0, app1, app2, app3'", "9, 9"})
+    void eventNamesAllAppsOrOnlyTheirNumber(int apps, String expected) throws IOException {
+        sampleSessions(2, 60);
+        store.recordLag(0);
+        for (int i = 0; i < apps; i++) {
+            node.get("/check/app" + i + "/mysql/main1");
+        }
+        sampleSessions(17, 40);
+
+        assertThat(events).map(Event::text).singleElement().asString().endsWith("apps at work: " + expected);
     }
 }

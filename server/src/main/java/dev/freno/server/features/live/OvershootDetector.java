@@ -7,9 +7,9 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.store.TurnSettings;
 import dev.freno.server.counters.WaitCause;
+import dev.freno.server.events.EventText;
 import dev.freno.server.responses.AppAtWork;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +27,13 @@ final class OvershootDetector {
 
     private boolean isAboveThreshold;
 
-    /** The app that was writing when the lag passed the threshold; null once its overshoot is counted. */
-    private @Nullable String suspectedApp;
+    /** The apps that were writing when the lag passed the threshold; empty once that overshoot is counted. */
+    private List<String> suspectedApps = List.of();
 
     private @Nullable Overshoot previous;
     private @Nullable Overshoot latest;
 
-    private record Overshoot(String app, long atNanos) {}
+    private record Overshoot(List<String> apps, long atNanos) {}
 
     /** @param apps supplies the store's apps, and is called only when the lag passes the threshold */
     void recordMetric(StoreSpec store, MetricCheckResult finding, Supplier<List<AppAtWork>> apps, long nowNanos) {
@@ -43,16 +43,16 @@ final class OvershootDetector {
                 && store.metrics().stream()
                         .anyMatch(metric -> metric.name().equals(finding.metric()) && metric.isTimeLagMetric());
         if (isAboveThreshold && !wasAboveThreshold) {
-            suspectedApp = apps.get().stream()
+            suspectedApps = apps.get().stream()
                     .filter(OvershootDetector::writesWithoutTurns)
                     .map(AppAtWork::app)
-                    .min(Comparator.comparing(OvershootDetector::isGhOst).thenComparing(Comparator.naturalOrder()))
-                    .orElse(null);
+                    .sorted()
+                    .toList();
         }
-        if (isAboveThreshold && suspectedApp != null && finding.valueRatio() >= OVERSHOOT_RATIO) {
+        if (isAboveThreshold && !suspectedApps.isEmpty() && finding.valueRatio() >= OVERSHOOT_RATIO) {
             previous = latest;
-            latest = new Overshoot(suspectedApp, nowNanos);
-            suspectedApp = null;
+            latest = new Overshoot(suspectedApps, nowNanos);
+            suspectedApps = List.of();
         }
     }
 
@@ -67,26 +67,30 @@ final class OvershootDetector {
         if (previous == null || latest == null || nowNanos - previous.atNanos() > REMEMBERED_NANOS) {
             return null;
         }
-        String remedy = findRemedy(store, latest.app());
+        String remedy = findRemedy(store, latest.apps());
         return remedy == null
                 ? null
-                : "its lag has repeatedly passed twice the threshold while " + latest.app() + " sent plain checks. "
-                        + remedy;
+                : "its lag has repeatedly passed twice the threshold while " + EventText.describeApps(latest.apps())
+                        + " asked without taking turns. " + remedy;
     }
 
-    private static @Nullable String findRemedy(StoreSpec store, String app) {
+    private static @Nullable String findRemedy(StoreSpec store, List<String> apps) {
         if (store.metrics().stream().noneMatch(MetricSpec::foresight)) {
             return "Set \"Foresight\": true for the store, or leave out --no-foresight,"
                     + " so that freno paces such jobs by the replicas' backlog";
         }
         TurnSettings turns = store.policy().turns();
-        if (isGhOst(app)
-                || turns.mode() == TurnSettings.Mode.OFF
-                || AppName.selfAndAncestors(app).stream().anyMatch(turns.apps()::contains)) {
+        boolean hasAppToAdd = apps.stream()
+                .anyMatch(app ->
+                        !isGhOst(app) && AppName.selfAndAncestors(app).stream().noneMatch(turns.apps()::contains));
+        if (!hasAppToAdd || turns.mode() == TurnSettings.Mode.OFF) {
             return null;
         }
-        return "If that app checks once before each chunk, and can wait 10 s for an answer, add \""
-                + AppName.withoutJobId(app) + "\" to the store's TurnApps in a configuration file. Do not add gh-ost";
+        boolean isOnlyApp = apps.size() == 1;
+        return "If " + (isOnlyApp ? "that app" : "the app that writes most")
+                + " checks once before each chunk, and can wait 10 s for an answer, add "
+                + (isOnlyApp ? "\"" + AppName.withoutJobId(apps.getFirst()) + "\"" : "its name")
+                + " to the store's TurnApps in a configuration file. Do not add gh-ost";
     }
 
     /** gh-ost keeps writing while its check is delayed, so {@code TurnApps} would make its lag worse. */

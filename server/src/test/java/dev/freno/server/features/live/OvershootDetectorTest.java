@@ -29,10 +29,14 @@ class OvershootDetectorTest {
     }
 
     private void recordLags(AppAtWork app, double... lags) {
+        recordLags(List.of(app), lags);
+    }
+
+    private void recordLags(List<AppAtWork> apps, double... lags) {
         for (double lag : lags) {
             CheckReason reason = lag > 1 ? CheckReason.THRESHOLD_EXCEEDED : CheckReason.OK;
             detector.recordMetric(
-                    store(false), new MetricCheckResult("lag", reason, lag, 1, null, 0, null), () -> List.of(app), 0);
+                    store(false), new MetricCheckResult("lag", reason, lag, 1, null, 0, null), () -> apps, 0);
         }
     }
 
@@ -73,5 +77,18 @@ class OvershootDetectorTest {
         assertThat(detector.findAdvice(
                         new StoreSpec(store.key(), store.metrics(), HostIgnoreRules.NONE, 0, followed), 0))
                 .isNull();
+    }
+
+    /** Regression: the advice named only the app that comes first in the alphabet. */
+    @Test
+    void adviceNamesAllAppsWithoutTurns() {
+        List<AppAtWork> apps = List.of(
+                new AppAtWork("cleanup", "mysql/main1", 0, null, "", "", 0, 0),
+                new AppAtWork("audit", "mysql/main1", 0, null, "", "", 0, 0));
+        recordLags(apps, 0, 4, 0, 3);
+
+        assertThat(detector.findAdvice(store(true), 0))
+                .contains("audit, cleanup", "the app that writes most")
+                .doesNotContain("\"audit\"");
     }
 }

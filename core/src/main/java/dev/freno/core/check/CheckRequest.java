@@ -39,6 +39,8 @@ public record CheckRequest(
         CLIENT,
         /** A client's request for a turn. The turns follow the backlog and the capacity themselves, so neither refuses it. */
         WORKER,
+        /** A request for a turn in a store whose turns follow only a capacity, so that {@code Foresight} can refuse it. */
+        WORKER_UNDER_FORESIGHT,
         /** freno asks how a client would be answered, apart from the normal pacing by {@code Foresight} and the capacity. */
         STORE_HEALTH,
         /**

@@ -148,6 +148,11 @@ public sealed interface CheckVerdict {
             }
             return highest;
         }
+
+        /** Returns whether the load is so high that a client without a turn pauses between its chunks. */
+        public boolean slowsJobsDown() {
+            return highestLoadRatio() > Decision.FULL_SPEED_LOAD;
+        }
     }
 
     /**

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Decision {
     /** Up to this load (a metric's value divided by its threshold), jobs write at full speed. */
-    private static final double FULL_SPEED_LOAD = 0.5;
+    static final double FULL_SPEED_LOAD = 0.5;
 
     /** How long low-priority checks are refused after a store has refused a check of normal priority. */
     public static final long LOW_PRIORITY_MARK_NANOS = 1_000_000_000L;
@@ -217,6 +217,10 @@ public final class Decision {
         return request.origin() == CheckOrigin.CLIENT && !request.isRead();
     }
 
+    private static boolean isSubjectToForesight(CheckRequest request) {
+        return isPlainWrite(request) || request.origin() == CheckOrigin.WORKER_UNDER_FORESIGHT;
+    }
+
     private static double requestedThreshold(CheckRequest request) {
         Double threshold = request.threshold();
         return threshold == null ? 0 : threshold;
@@ -295,13 +299,13 @@ public final class Decision {
             CheckRequest request, StoreState store, long nowNanos) {
         List<MetricSpec> metrics = store.spec().metrics();
         Double requestedThreshold = request.threshold();
-        boolean isPlainWrite = isPlainWrite(request);
+        boolean isSubjectToForesight = isSubjectToForesight(request);
         MetricSpec first = metrics.getFirst();
         MetricAggregate aggregate = store.aggregates().getFirst();
         MetricCheckResult found = evaluateAgainstThreshold(
                 first,
                 requestedThreshold == null ? first.threshold() : requestedThreshold,
-                first.foresight() && isPlainWrite,
+                first.foresight() && isSubjectToForesight,
                 aggregate,
                 request.isRead() ? null : store.backlogs().get(first.name()),
                 nowNanos);
@@ -322,7 +326,7 @@ public final class Decision {
             findings.add(evaluateAgainstThreshold(
                     metric,
                     requestedThreshold != null && metric.isStandbyLag() ? requestedThreshold : metric.threshold(),
-                    metric.foresight() && isPlainWrite,
+                    metric.foresight() && isSubjectToForesight,
                     store.aggregates().get(i),
                     request.isRead() ? null : store.backlogs().get(metric.name()),
                     nowNanos));

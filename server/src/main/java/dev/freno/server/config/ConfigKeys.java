@@ -102,7 +102,7 @@ public final class ConfigKeys {
                 MetricIsAge | boolean | false | | whether your own `select` returns an age, which [cannot grow faster than the clock](lag.md#what-a-200-proves)
                 ThrottleThreshold | number from 0 | | original, guards | the highest value of the metric at which apps may write. For the lag, give seconds or a duration such as `"500ms"`; the default is 1. For your own query, the default is 0
                 Watch | boolean | false | | record the metric, but never refuse writes because of its value. On by default for the metric `snapshot`, and for `busy` without a threshold
-                Turns | `on`, `replicas`, `off` | "on" | | whether workers take [turns](turns.md); with `replicas`, the load on the primary does not limit the turns
+                Turns | `on`, `replicas`, `off` | "on" | | whether workers take [turns](turns.md); with `replicas`, the load on the primary does not limit the turns. With `off`, only a `Capacity` gives and limits turns
                 TurnApps | list of strings | [] | | apps whose plain checks [take turns by a delayed answer](turns.md#the-originals-ruby-gem)
                 Capacity | integer, 0–100000 | 0 | guards | how many [active sessions](databases.md#active-sessions) the primary can serve at once. Turns fill the primary up to this number, and plain write checks are refused while it is full; 0 for no such limit
                 Foresight | boolean | false | guards | refuse plain write checks while a replica's [backlog](turns.md#plain-checks) is too large

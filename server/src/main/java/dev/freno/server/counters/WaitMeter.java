@@ -12,7 +12,6 @@ import dev.freno.server.counters.WaitCauseFinder.Obstacle;
 import dev.freno.server.responses.AppAtWork;
 import dev.freno.server.responses.AppWorkers;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.turn.ReplicaProgress;
 import dev.freno.server.stores.turn.TurnStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,11 +143,10 @@ public final class WaitMeter {
         return observations;
     }
 
-    /** Foresight does not refuse a request for a turn, unless the store gives no turns and treats it as a plain check. */
+    /** Foresight does not refuse a request for a turn, unless the store has no turns that follow its replicas. */
     private @Nullable Obstacle findObstacle(OpenCheck open, LiveStore store, Moment now) {
-        boolean takesTurn = open.asksForTurn()
-                && causes.checker().replicaProgress(store, now) != ReplicaProgress.Unmeasured.NO_TURNS;
-        CheckRequest check = takesTurn ? open.request().withOrigin(CheckRequest.CheckOrigin.WORKER) : open.request();
+        CheckRequest check =
+                open.asksForTurn() ? causes.checker().asRequestForTurn(open.request(), now) : open.request();
         return causes.findForCheck(check, store.key(), now);
     }
 

@@ -3,6 +3,7 @@ package dev.freno.server.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.SessionCount;
@@ -37,6 +38,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +82,10 @@ class TurnChecksTest {
 
     private LiveStore newStore(String name, StoreSpec.CheckPolicy policy) {
         MetricSpec lag = new MetricSpec("lag", THRESHOLD, Duration.ofMinutes(5).toNanos(), MetricUnitKind.AGE, false);
+        return newStore(name, lag, policy);
+    }
+
+    private LiveStore newStore(String name, MetricSpec lag, StoreSpec.CheckPolicy policy) {
         LiveStore created = new LiveStore(
                 new StoreSpec(new StoreKey("mysql", name), List.of(lag), HostIgnoreRules.NONE, 0, policy));
         created.setHosts(List.of(HOST), now);
@@ -451,20 +457,85 @@ class TurnChecksTest {
         assertThat(checker.check(ARCHIVER).reason()).isEqualTo(CheckReason.STALE);
     }
 
-    @Test
-    void capacityHoldsTheWorkersOfAStoreWithoutTurns() {
-        serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));
-        var answer = askForTurn(ARCHIVER, "w1");
-        keepPrimaryFull(store, 3100);
+    /** Regression: a full primary refused such workers for good, although its sessions waited for a worker's lock. */
+    @ParameterizedTest
+    @CsvSource({"OFF, false", "ON, true"})
+    void workersShareTheFloorOfACapacityInAStoreWithoutTurns(TurnSettings.Mode mode, boolean isLagInWholeSeconds) {
+        serve(new TurnSettings(mode, Set.of(), 4));
+        store.recordReading(HOST, 0, new MetricReading.Value(0, now.nanos(), isLagInWholeSeconds, null), now);
+        keepPrimaryFull(store, 50);
 
-        assertPlain(answer, CheckReason.THRESHOLD_AHEAD);
+        assertPlain(askPlainly(ARCHIVER), CheckReason.THRESHOLD_AHEAD);
+        assertGranted(askForTurn(ARCHIVER, "w1"));
+        keepPrimaryFull(store, 100);
+        var next = askForTurn(ARCHIVER, "w1");
+        keepPrimaryFull(store, 700);
+        assertThat(next).isNotDone();
+        keepPrimaryFull(store, 200);
+        assertGranted(next);
     }
 
     @Test
-    void fullPrimaryOfARequiredStoreLeavesOneTurnASecond() {
+    void replicasDoNotLimitTheTurnsForACapacityIfTurnsAreOff() {
+        serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));
+        store.turns().recordActiveSessions(0, 0, 0, now.nanos());
+
+        for (int chunk = 0; chunk < 100; chunk++) {
+            assertGranted(askForTurn(ARCHIVER, "w1"));
+        }
+    }
+
+    @Test
+    void lagNearTheThresholdOfAStoreWithoutTurnsPacesTheWorkersUnlessThePrimaryIsFull() {
+        serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));
+        store.recordReading(HOST, 0, new MetricReading.Value(0.6 * THRESHOLD, now.nanos(), true, null), now);
+        store.setSessionCount(new SessionCount.Counted(HOST, 0, now.nanos()));
+        assertPlain(askForTurn(ARCHIVER, "w1"), CheckReason.OK);
+
+        keepPrimaryFull(store, 50);
+        assertGranted(askForTurn(ARCHIVER, "w1"));
+        assertThat(askForTurn(ARCHIVER, "w2")).isNotDone();
+    }
+
+    @Test
+    void foresightStillHoldsWorkersWhoseTurnsFollowOnlyACapacity() {
+        var lag = new MetricSpec("lag", THRESHOLD, Duration.ofMinutes(5).toNanos(), MetricUnitKind.AGE, true);
+        var turns = new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4);
+        store = newStore("main1", lag, new StoreSpec.CheckPolicy(List.of(), null, true, turns));
+        stores.replaceStores(List.of(store));
+        assertGranted(askForTurn(ARCHIVER, "w1"));
+        var queued = askForTurn(ARCHIVER, "w2");
+
+        store.setBacklogs(Map.of("lag", List.of(new Backlog(HOST, 1e9, 100, 100, 2))));
+        var later = askForTurn(ARCHIVER, "w1");
+        advance(3100);
+
+        assertPlain(queued, CheckReason.THRESHOLD_AHEAD);
+        assertPlain(later, CheckReason.THRESHOLD_AHEAD);
+    }
+
+    @Test
+    void workersWaitForTheFirstCountOfACapacityAndForCountsThatFail() {
+        serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));
+        assertGranted(askForTurn(ARCHIVER, "w1")); // the floor
+        var second = askForTurn(ARCHIVER, "w2");
+        advance(100);
+        assertThat(second).isNotDone();
+        store.turns().recordActiveSessions(0, 0, 0, now.nanos());
+        advance(10);
+        assertGranted(second);
+
+        advance(3100);
+        assertThat(askForTurn(ARCHIVER, "w2")).isNotDone();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ON", "OFF"})
+    void fullPrimaryOfARequiredStoreLeavesOneTurnASecond(TurnSettings.Mode mode) {
         var withCapacity = new TurnSettings(TurnSettings.Mode.ON, Set.of(), 4);
         LiveStore required = newStore("other", new StoreSpec.CheckPolicy(List.of(), null, false, withCapacity));
-        store = newStore("main1", new StoreSpec.CheckPolicy(List.of(required.key()), null, false));
+        var turns = new TurnSettings(mode, Set.of());
+        store = newStore("main1", new StoreSpec.CheckPolicy(List.of(required.key()), null, false, turns));
         stores.replaceStores(List.of(store, required));
         keepPrimaryFull(required, 50);
 

@@ -40,7 +40,9 @@ record TurnExplanation(
         if (store == null) {
             return new TurnExplanation(List.of(), null, 0, null, null);
         }
-        if (node.checker().replicaProgress(store, node.checker().now()) == ReplicaProgress.Unmeasured.NO_TURNS) {
+        ReplicaProgress progress =
+                node.checker().replicaProgress(store, node.checker().now());
+        if (progress == ReplicaProgress.Unmeasured.NO_TURNS) {
             String cause = describeCause(store.state().spec());
             return new TurnExplanation(
                     List.of(),
@@ -60,8 +62,12 @@ record TurnExplanation(
                 .mapToLong(AppAtWork::noTurnSeconds)
                 .max()
                 .orElse(0);
+        String whyNoTurns = progress == ReplicaProgress.Unmeasured.CAPACITY_ONLY
+                ? store.key().name() + " gives turns only for a capacity, and no turns for its replicas: "
+                        + describeCause(store.state().spec())
+                : null;
         return new TurnExplanation(
-                apps, null, noTurnSeconds, describeBacklog(store), node.describePrimary(store, allApps));
+                apps, whyNoTurns, noTurnSeconds, describeBacklog(store), node.describePrimary(store, allApps));
     }
 
     /** Returns a sentence with a leading space if the app stands still although its plain check is allowed. */

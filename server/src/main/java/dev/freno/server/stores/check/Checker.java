@@ -179,6 +179,18 @@ public final class Checker {
 
     /** Returns the lag that releases the turns of a store, which includes the lag of the stores that it requires. */
     public ReplicaProgress replicaProgress(LiveStore store, Moment now) {
+        ReplicaProgress progress = readReplicaProgress(store, now);
+        return progress == ReplicaProgress.Unmeasured.NO_TURNS && dependsOnCapacity(store)
+                ? ReplicaProgress.Unmeasured.CAPACITY_ONLY
+                : progress;
+    }
+
+    private boolean dependsOnCapacity(LiveStore store) {
+        return store.hasCapacity()
+                || stores.requiredStores(store).values().stream().anyMatch(LiveStore::hasCapacity);
+    }
+
+    private ReplicaProgress readReplicaProgress(LiveStore store, Moment now) {
         if (store.state().spec().policy().turns().mode() == TurnSettings.Mode.OFF) {
             return ReplicaProgress.Unmeasured.NO_TURNS;
         }
@@ -189,10 +201,31 @@ public final class Checker {
         return progress;
     }
 
+    /** Returns a worker's check with the {@link ReplicaProgress#originOfWorkers origin} by which its store decides it. */
+    public CheckRequest asRequestForTurn(CheckRequest check, Moment now) {
+        LiveStore store = findStore(check);
+        return store == null
+                ? check
+                : check.withOrigin(replicaProgress(store, now).originOfWorkers());
+    }
+
     /** Returns whether a write check needs a turn: its store gives turns, and its app is not exempt. */
     boolean needsTurn(CheckRequest request, LiveStore store, Moment now) {
         return replicaProgress(store, now) != ReplicaProgress.Unmeasured.NO_TURNS
                 && request.findExemption(group.rules(), now.epochMillis()) == null;
+    }
+
+    /**
+     * Returns whether a worker should write without a turn, because the lag is the limit, and not the capacity. The Java
+     * client slows down by the load only if it gets no turn, and turns for a capacity alone do not protect the replicas.
+     */
+    boolean isPacedByLoad(CheckRequest request, LiveStore store, CheckVerdict verdict, Moment now) {
+        return verdict instanceof CheckVerdict.MetricsVerdict measured
+                && measured.isAllowed()
+                && measured.slowsJobsDown()
+                && replicaProgress(store, now) == ReplicaProgress.Unmeasured.CAPACITY_ONLY
+                && storeAndRequiredStores(request).stream()
+                        .allMatch(each -> each.state().findCapacityRefusal(now.nanos()) == null);
     }
 
     /** Returns whether a throttle withholds the app's turns, at least for a part of the time. */
@@ -307,9 +340,8 @@ public final class Checker {
         CheckVerdict verdict = decide(request, evidence, draw);
         if (store != null && verdict.refusesOnlyPlainChecks()) {
             // After its longest wait for a turn, a client sends a plain check, and fails its job if that is refused.
-            CheckRequest ofWorker = request.withOrigin(CheckRequest.CheckOrigin.WORKER);
-            if (store.turns().hasJustLackedTurn(ofWorker, now.nanos())) {
-                verdict = decide(ofWorker, evidence, draw);
+            if (store.turns().hasJustLackedTurn(request.withOrigin(CheckRequest.CheckOrigin.WORKER), now.nanos())) {
+                verdict = decide(asRequestForTurn(request, now), evidence, draw);
             }
         }
         if (store != null) {

@@ -96,7 +96,12 @@ public final class LiveStore {
 
     private void applyTurnSettings() {
         turns.setCapacity(spec.policy().turns().capacity());
-        turns.setPrimaryLimiting(spec.policy().turns().mode() == TurnSettings.Mode.ON);
+        turns.setPrimaryLimiting(hasCapacity() || spec.policy().turns().mode() == TurnSettings.Mode.ON);
+    }
+
+    /** Returns whether the store has the key {@code Capacity}. Thread-safe. */
+    boolean hasCapacity() {
+        return spec.policy().turns().capacity() > 0;
     }
 
     public StoreKey key() {
@@ -195,7 +200,7 @@ public final class LiveStore {
 
     /** Records that a job's request depends on the capacity, if the store has one. Thread-safe. */
     void recordDemandForSessionCounts() {
-        if (!hasDemandForSessionCounts && spec.policy().turns().capacity() > 0) {
+        if (!hasDemandForSessionCounts && hasCapacity()) {
             hasDemandForSessionCounts = true;
         }
     }

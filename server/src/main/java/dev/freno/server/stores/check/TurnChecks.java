@@ -89,7 +89,7 @@ public final class TurnChecks implements AutoCloseable {
             TurnQueue.StoreView view = viewOf(store.key());
             store.turns().grantTurns(view);
             return CompletableFuture.completedStage(
-                    new TurnAnswer.Plain(view.gate().apply(check.withOrigin(CheckOrigin.WORKER))));
+                    new TurnAnswer.Plain(view.gate().apply(check)));
         }
         if (worker == null && checker.delaysPlainCheck(check)) {
             // The original's clients give up after some refusals, so a lack of turns only delays their checks.
@@ -119,11 +119,18 @@ public final class TurnChecks implements AutoCloseable {
             Consumer<Runnable> cancelActionReceiver) {
         CheckRequest request = asked.withOrigin(CheckOrigin.WORKER);
         return waitingChecks
-                .answerCheck(request, drawAt(checker.now()), client, untilNanos, cancelActionReceiver)
+                .answerCheck(
+                        checker.asRequestForTurn(asked, checker.now()),
+                        drawAt(checker.now()),
+                        client,
+                        untilNanos,
+                        cancelActionReceiver)
                 .thenCompose(verdict -> {
                     CheckRequest check = checker.resolveStoreAfterReload(request);
                     LiveStore store = checker.findStore(check);
-                    if (store == null || !TurnQueue.mayLeadToTurn(verdict)) {
+                    if (store == null
+                            || !TurnQueue.mayLeadToTurn(verdict)
+                            || checker.isPacedByLoad(check, store, verdict, checker.now())) {
                         return CompletableFuture.completedStage(new TurnAnswer.Plain(verdict));
                     }
                     checker.probeFrequently(store, checker.now());
@@ -188,12 +195,10 @@ public final class TurnChecks implements AutoCloseable {
             checker.recordTurnsInFlight(store);
         }
         ReplicaProgress progress = store == null ? Unmeasured.NO_TURNS : checker.replicaProgress(store, now);
-        // If the store has stopped giving turns, its waiting workers are paced as plain checks are.
-        boolean givesTurns = progress != Unmeasured.NO_TURNS;
         return new TurnQueue.StoreView(
                 progress,
                 check -> checker.check(
-                        checker.resolveStoreAfterReload(givesTurns ? check : check.withOrigin(CheckOrigin.CLIENT)),
+                        checker.resolveStoreAfterReload(check.withOrigin(progress.originOfWorkers())),
                         checker.now(),
                         drawAt(now)),
                 check -> store != null && checker.isRequiredPrimaryFull(check, store, now),

@@ -1,5 +1,7 @@
 package dev.freno.server.stores.turn;
 
+import dev.freno.core.check.CheckRequest.CheckOrigin;
+
 /** What a store's metrics show about the writes that its replicas have applied. */
 public sealed interface ReplicaProgress {
     /**
@@ -22,10 +24,24 @@ public sealed interface ReplicaProgress {
     enum Unmeasured implements ReplicaProgress {
         /** Turns are switched off, the lag is in whole seconds, or no metric is a lag. */
         NO_TURNS,
+        /**
+         * As for {@link #NO_TURNS}, but the store or a required store has a capacity. Plain checks would stop the workers
+         * while the primary is full, although its sessions may wait for a worker's lock. So the workers take turns, which
+         * only the capacity limits.
+         */
+        CAPACITY_ONLY,
         /** Only the primary limits the turns. */
         NO_REPLICAS,
         /** The lag has no value at the moment, so checks are refused, and no turn counts as applied. */
         PROBE_FAILED
+    }
+
+    /** Returns as what a worker's request is decided. The limits that no turn follows apply as to a plain check. */
+    default CheckOrigin originOfWorkers() {
+        if (this == Unmeasured.NO_TURNS) {
+            return CheckOrigin.CLIENT;
+        }
+        return this == Unmeasured.CAPACITY_ONLY ? CheckOrigin.WORKER_UNDER_FORESIGHT : CheckOrigin.WORKER;
     }
 
     /** Combines the progress of two metrics, or of a store and a store that it requires. */

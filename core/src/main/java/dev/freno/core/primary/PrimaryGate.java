@@ -19,7 +19,8 @@ public final class PrimaryGate {
     /** Reports show the mean sessions of about this many seconds, because single counts scatter widely. */
     private static final double REPORTED_SECONDS = 0.5;
 
-    private RoomGuess guess = new RoomGuess();
+    private RoomGuess guess = new RoomGuess(null);
+    private FollowerCounts followerCounts = new FollowerCounts();
     /** 0 if the store has no capacity. */
     private int capacity;
     /** The latest count, plus the turns that have started since, minus those that have ended since. */
@@ -84,7 +85,8 @@ public final class PrimaryGate {
         int sessions = count.sessions();
         double elapsed = now - countedAt;
         if (elapsed > RoomGuess.UNCOUNTED_SECONDS) {
-            forgetCounts(); // the store was dormant, or another node has led
+            // The store was dormant, or another node has led.
+            guess = new RoomGuess(followerCounts.findUpperBound(now));
         }
         // Jobs fill the capacity by design. But if the application alone fills it, the jobs stand still.
         boolean isWithinCapacity = sessions <= capacity && sessions - count.chunks() < capacity;
@@ -95,6 +97,11 @@ public final class PrimaryGate {
         expectedSessions = sessions;
         meanSessions += (sessions - meanSessions) * Math.min(1, elapsed / REPORTED_SECONDS);
         guess.recordCount(count, Math.min(elapsed, STALE_SECONDS), now);
+    }
+
+    /** Records a count from a time in which another node is the leader, and grants the turns. */
+    public void recordCountAsFollower(int sessions, double now) {
+        followerCounts.recordCount(sessions, now);
     }
 
     /** Returns whether the turns are held only to see whether their sessions hide a queue of the application. */
@@ -120,7 +127,8 @@ public final class PrimaryGate {
 
     /** Forgets all counts, because they were another server's. */
     public void forgetCounts() {
-        guess = new RoomGuess();
+        guess = new RoomGuess(null);
+        followerCounts = new FollowerCounts();
         countedAt = Double.NEGATIVE_INFINITY;
     }
 
@@ -129,7 +137,7 @@ public final class PrimaryGate {
         if (!isCounted(now)) {
             return null;
         }
-        double usual = guess.usualSessions();
+        double usual = guess.usual().mean();
         return capacity == 0
                 ? new PrimaryLoad(meanSessions, usual, 0, guess.overloadedSeconds(now), guess.heldSeconds(now))
                 : new PrimaryLoad(meanSessions, usual, capacity, countedAt - withinCapacityAt, 0);

@@ -1,5 +1,7 @@
 package dev.freno.core.primary;
 
+import org.jspecify.annotations.Nullable;
+
 /** Guesses whether a primary without a capacity has room for a turn. The application's queue goes first. */
 final class RoomGuess {
     /** An overloaded primary may be too slow for a count, so the guess outlasts missing counts for this many seconds. */
@@ -20,6 +22,8 @@ final class RoomGuess {
     private final CoreShortage cores = new CoreShortage();
     private ConcurrencyLimit limit = new ConcurrencyLimit(usual);
 
+    private final @Nullable UsualSessions upperBound;
+
     private long counts;
     private double startsPerCount = Double.POSITIVE_INFINITY;
     private int startsSinceCount;
@@ -29,6 +33,11 @@ final class RoomGuess {
     private double hadRoomAt = Double.NEGATIVE_INFINITY;
     private double heldAt = Double.NEGATIVE_INFINITY;
     private double heldSince;
+
+    /** @param upperBound the limit for the usual sessions that the first counts show; null if there is none */
+    RoomGuess(@Nullable UsualSessions upperBound) {
+        this.upperBound = upperBound;
+    }
 
     boolean requestRoom(Demand demand, boolean isFloorDue, double ageOfCount, double now) {
         if (ageOfCount > PrimaryGate.STALE_SECONDS) {
@@ -91,7 +100,9 @@ final class RoomGuess {
         double quietSeconds = running > 0 ? 0 : now - turnEndedAt;
         boolean isHighAgain = surge.isLatestCountHigh() && applicationSessions > usual.queueLevel();
         boolean mayLearn = isHighAgain ? surge.hasBecomeUsual() : surge.allowsLearning();
-        if (!usual.isKnown() || (quietSeconds > MeasuringPause.MAX_DRAIN_SECONDS && mayLearn)) {
+        if (!usual.isKnown()) {
+            recordFirstCount(applicationSessions, elapsed);
+        } else if (quietSeconds > MeasuringPause.MAX_DRAIN_SECONDS && mayLearn) {
             usual.recordCount(applicationSessions, Math.min(1, elapsed));
         }
         if (quietSeconds > MeasuringPause.MAX_DRAIN_SECONDS) {
@@ -113,6 +124,13 @@ final class RoomGuess {
             startsPerCount = 1;
         } else {
             startsPerCount = needsFrequentCounts(now) ? START_GROWTH * startsPerCount : Double.POSITIVE_INFINITY;
+        }
+    }
+
+    private void recordFirstCount(int applicationSessions, double elapsed) {
+        usual.recordCount(applicationSessions, Math.min(1, elapsed));
+        if (usual.isKnown() && upperBound != null) {
+            usual.limitTo(upperBound);
         }
     }
 
@@ -143,8 +161,8 @@ final class RoomGuess {
         forgetLimit();
     }
 
-    double usualSessions() {
-        return usual.mean();
+    UsualSessions usual() {
+        return usual;
     }
 
     double overloadedSeconds(double now) {

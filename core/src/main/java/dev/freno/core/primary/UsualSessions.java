@@ -44,6 +44,18 @@ final class UsualSessions {
     }
 
     /**
+     * Adopts the numbers of an upper bound if the mean exceeds that bound. The first counts of a leader that is elected
+     * during a stall are those of an exhausted pool. Scene: {@code leaderThatIsElectedDuringAStallSparesTheApplication}.
+     */
+    void limitTo(UsualSessions upperBound) {
+        if (mean > upperBound.mean) {
+            mean = upperBound.mean;
+            variance = upperBound.variance;
+            countsSoFar = upperBound.countsSoFar;
+        }
+    }
+
+    /**
      * Moves the mean towards that of a pause: the further, the less their difference can be chance.
      *
      * @param hasLasted whether the pause has counted a surge that has become usual

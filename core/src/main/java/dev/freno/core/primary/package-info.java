@@ -17,7 +17,8 @@
  *
  * <ul>
  *   <li>{@code UsualSessions} is the only estimate of the application's normal load, and takes only counts without chunks.
- *       A {@code MeasuringPause} provides such counts while jobs run.
+ *       A {@code MeasuringPause} provides such counts while jobs run. On a new leader, the {@code FollowerCounts} are an
+ *       upper bound for the first counts.
  *   <li>{@code ConcurrencyLimit} is the limit of the second line.
  *   <li>{@code Surge} detects a surge, and the application's queue. {@code CoreShortage} adds a queue that the sessions do not show.
  *   <li>Each app's {@link dev.freno.core.primary.ChunkTrial} tests whether the app's chunks wait in that queue.

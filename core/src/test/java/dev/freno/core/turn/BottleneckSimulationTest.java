@@ -36,6 +36,8 @@ class BottleneckSimulationTest {
         boolean hasBatches;
         boolean hasNewWorkers;
         boolean stalls;
+        double stallsAt = 10;
+        boolean hasElection;
         double idleUntil = Double.NEGATIVE_INFINITY;
 
         Scene(String name) {
@@ -63,6 +65,12 @@ class BottleneckSimulationTest {
                 case "idle-before" -> idleUntil = -4;
                 case "idle-at-first" -> idleUntil = -12;
                 case "stall" -> stalls = true;
+                case "late-stall" -> {
+                    stalls = true;
+                    stallsAt = 400;
+                    seconds = 900;
+                }
+                case "election" -> hasElection = true;
                 case "reports" -> reports = 6;
                 case "backup" -> {
                     reports = 4;
@@ -98,6 +106,7 @@ class BottleneckSimulationTest {
             store.threshold = 3; // allows the longest reuse of turns, as on a primary without replicas
             store.idleCountInterval = 1;
             store.chunkJitter = 0.3;
+            store.electionAt = hasElection ? stallsAt + 3 : Double.POSITIVE_INFINITY;
             store.primary = createPrimary(store.time);
             for (int i = 0; i < apps; i++) {
                 SimulatedApp app = store.addApp(workers / apps, chunk);
@@ -121,7 +130,7 @@ class BottleneckSimulationTest {
                     : (loadAtStart + (loadFromMiddle - loadAtStart) * Math.clamp(2 * at / seconds, 0, 1))
                             * lanes
                             / REQUEST_TIME;
-            IntStream.range(0, stalls ? lanes : 0).forEach(_ -> primary.stall(10, 16, 6));
+            IntStream.range(0, stalls ? lanes : 0).forEach(_ -> primary.stall(stallsAt, stallsAt + 6, 6));
             IntStream.range(0, reports)
                     .forEach(
                             _ -> time.after(reportsFrom + time.random.nextDouble(2) - time.now, primary::startReports));
@@ -216,6 +225,24 @@ class BottleneckSimulationTest {
             """)
     void primaryWithRoomSlowsJobsLittleWithoutACapacity(String scene, double minShare) {
         assertScene(scene, false, 0.1, minShare);
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            scene,                                  p95, share
+            six-apps half-load stall election,      0.6, 0.4
+            six-apps half-load late-stall election, 0.6, 0.4
+            half-load stall election,               0.1, 0.4
+            """)
+    void leaderThatIsElectedDuringAStallSparesTheApplication(String scene, double maxP95, double minShare) {
+        // The new leader took the sessions of the exhausted pool for the usual number.
+        assertScene(scene, false, maxP95, minShare);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"large election", "large six-apps election", "calm reports election"})
+    void electionBesideAPrimaryWithRoomSlowsJobsLittle(String scene) {
+        assertScene(scene, false, 0.1, 0.7);
     }
 
     @Test

@@ -41,6 +41,9 @@ final class SimulatedStore {
     /** When the node begins to count sessions, as after a restart. */
     double countsFrom = Double.NEGATIVE_INFINITY;
 
+    /** When another node, which has counted the sessions as a follower, takes over. */
+    double electionAt = Double.POSITIVE_INFINITY;
+
     int appliers = 1;
     /** The interval of the primary's heartbeats, or of the probes of its position. */
     double positionInterval = 0.05;
@@ -70,7 +73,7 @@ final class SimulatedStore {
     final SimulatedTime time;
 
     private final boolean paces;
-    final TurnLedger ledger = new TurnLedger();
+    TurnLedger ledger = new TurnLedger();
     private final List<SimulatedApp> apps = new ArrayList<>();
     private final SequencedMap<SimulatedApp, Deque<String>> waiting = new LinkedHashMap<>();
     private final Deque<Double> positions = new ArrayDeque<>();
@@ -135,8 +138,24 @@ final class SimulatedStore {
         time.repeat(0.05, this::countSessions);
         time.repeat(0.01, this::runTimer);
         time.after(-time.now, () -> primaryQueries = 0);
+        if (Double.isFinite(electionAt)) {
+            startFollower();
+        }
         time.runUntil(seconds);
         return this;
+    }
+
+    private void startFollower() {
+        TurnLedger follower = new TurnLedger();
+        time.repeat(1, () -> {
+            if (time.now < electionAt) {
+                follower.primary().recordCountAsFollower(drawActiveSessions(), time.clock());
+            }
+        });
+        time.after(electionAt - time.now, () -> {
+            ledger = follower;
+            apps.forEach(app -> app.turns = new AppTurns(app.turns.isLowPriority));
+        });
     }
 
     private void probePrimary() {
@@ -189,7 +208,6 @@ final class SimulatedStore {
         admitWorkers();
     }
 
-    /** The application's sessions have a Poisson distribution. */
     private void countSessions() {
         boolean isFrequent =
                 time.now - severalWorkersAt <= 1 || ledger.primary().needsFrequentCounts(time.clock());
@@ -198,13 +216,18 @@ final class SimulatedStore {
         }
         sessionsCountedAt = time.now;
         primaryQueries++;
+        ledger.recordActiveSessions(
+                drawActiveSessions(), ledger.possibleChunks(), countTime.applyAsDouble(runningChunks), time.clock());
+    }
+
+    /** The application's sessions have a Poisson distribution. */
+    private int drawActiveSessions() {
         int sessions = runningChunks + (primary == null ? 0 : primary.activeSessions - primary.chunksWithoutSession());
         double mean = applicationSessions.applyAsDouble(runningChunks);
         for (double sum = time.random.nextExponential(); sum < mean; sum += time.random.nextExponential()) {
             sessions++;
         }
-        ledger.recordActiveSessions(
-                sessions, ledger.possibleChunks(), countTime.applyAsDouble(runningChunks), time.clock());
+        return sessions;
     }
 
     String newWorkerId() {

@@ -4,6 +4,7 @@ import dev.freno.core.check.SessionCount;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
+import dev.freno.core.store.TurnSettings;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.probe.ProbeIntervals;
 import dev.freno.server.stores.probe.ProbeRequest;
@@ -59,6 +60,8 @@ final class PrimarySessionSampler {
     private final ProbeIntervals intervals;
     private final int capacity;
     private final boolean isEnabled;
+    /** Whether the usual sessions limit the turns. A follower then counts, too, because it may be elected during a stall. */
+    private final boolean needsUsualSessions;
     /** PostgreSQL shows the transactions that wait for a core between two statements, but MySQL and MariaDB do not. */
     private final boolean hidesWaitsForCores;
 
@@ -82,6 +85,7 @@ final class PrimarySessionSampler {
         this.capacity = spec.policy().turns().capacity();
         this.hidesWaitsForCores = spec.key().type().equals("mysql");
         this.isEnabled = isService && (capacity > 0 || spec.metrics().stream().anyMatch(MetricSpec::isTimeLagMetric));
+        this.needsUsualSessions = capacity == 0 && spec.policy().turns().mode() == TurnSettings.Mode.ON;
     }
 
     /** The turns outlive a reload, and keep their counts unless this store has another primary. */
@@ -94,11 +98,14 @@ final class PrimarySessionSampler {
     }
 
     private boolean isCounting() {
-        return isEnabled && intervals.isLeader() && !live.isDormant();
+        return isEnabled && (intervals.isLeader() || needsUsualSessions) && !live.isDormant();
     }
 
     ProbeRequest nextProbe() {
         long intervalNanos = isFrequent ? pauseNanos : Math.max(IDLE_NANOS, pauseNanos);
+        if (!intervals.isLeader()) {
+            intervalNanos = Math.max(intervalNanos, intervals.baseInterval().toNanos());
+        }
         long dueNanos = countedNanos == NOT_COUNTED ? 0 : countedNanos + intervalNanos;
         return isCounting() ? new ProbeRequest(ProbeRequest.ProbeType.ACTIVE_SESSIONS, dueNanos) : ProbeRequest.NONE;
     }
@@ -118,7 +125,8 @@ final class PrimarySessionSampler {
             demandUntilNanos = nowNanos + DEMAND_NANOS;
         }
         boolean wasFrequent = isFrequent;
-        isFrequent = nowNanos < demandUntilNanos || live.turns().needsFrequentCounts(nowNanos);
+        isFrequent = intervals.isLeader()
+                && (nowNanos < demandUntilNanos || live.turns().needsFrequentCounts(nowNanos));
         if (followPrimary(primary) || (isFrequent && !wasFrequent)) {
             primary.loop.wakeAt(nowNanos);
         }
@@ -171,8 +179,12 @@ final class PrimarySessionSampler {
             case ProbeResult.ActiveSessions(int count, boolean includesBinlogDumps) -> {
                 int sessions = Math.max(0, count - (includesBinlogDumps ? servers.countDirectReplicas(server) : 0));
                 live.setSessionCount(new SessionCount.Counted(server.key, sessions, nowNanos));
-                long waitedNanos = hidesWaitsForCores ? nowNanos - askedNanos : 0;
-                live.turns().recordActiveSessions(sessions, chunksBefore, waitedNanos, nowNanos);
+                if (intervals.isLeader()) {
+                    long waitedNanos = hidesWaitsForCores ? nowNanos - askedNanos : 0;
+                    live.turns().recordActiveSessions(sessions, chunksBefore, waitedNanos, nowNanos);
+                } else {
+                    live.turns().recordSessionsAsFollower(sessions, nowNanos);
+                }
                 adaptPauseToCost(nowNanos - askedNanos);
             }
             case ProbeResult.UncountedSessions(String error) -> {

@@ -172,6 +172,67 @@ class PrimarySessionSamplerTest {
     }
 
     @Test
+    void leaderThatIsElectedDuringAStallKeepsTheUsualSessionsThatItHasCountedAsAFollower() {
+        // The new leader took the sessions of an exhausted pool for the usual number.
+        startAsFollower(3);
+        setSessions(primary, 20);
+        advance(2000);
+
+        freno.store.leadershipChanged(true);
+        advance(5000);
+
+        assertThat(freno.live.turns().primaryLoad(freno.now).usualSessions()).isLessThan(5);
+        assertThat(freno.live.turns().primaryLoad(freno.now).isOverloaded()).isTrue();
+    }
+
+    @Test
+    void newLeaderPrefersItsOwnLowerCountsBecauseAFollowersIncludeTheJobs() {
+        startAsFollower(19);
+        setSessions(primary, 3);
+
+        freno.store.leadershipChanged(true);
+        advance(500);
+
+        assertThat(freno.live.turns().primaryLoad(freno.now).usualSessions()).isEqualTo(3);
+    }
+
+    @Test
+    void followerForgetsTheUsualSessionsOfAFormerPrimary() {
+        startAsFollower(3);
+        setSessions(replica, 20);
+        replica.replicatingFrom();
+        primary.replicatingFrom(replica).isReadOnly = true;
+        advance(10_000);
+
+        freno.store.leadershipChanged(true);
+        advance(500);
+
+        assertThat(freno.live.turns().primaryLoad(freno.now).usualSessions()).isEqualTo(20);
+    }
+
+    @Test
+    void followerCountsOnceASecondUntilTheStoreIsDormant() {
+        setup.sleeps = true;
+        startAsFollower(3);
+        assertThat(countsInOneSecond()).isEqualTo(1);
+
+        advance(65_000);
+        primary.sessionCounts = 0;
+        advance(30_000);
+        assertThat(primary.sessionCounts).isZero();
+    }
+
+    /** Starts a node that has never been the leader of a store without a capacity. */
+    private void startAsFollower(int sessions) {
+        setup.turns = TurnSettings.DEFAULT;
+        setSessions(primary, sessions);
+        freno = setup.buildStore();
+        freno.store.leadershipChanged(false);
+        freno.listHosts(primary, replica);
+        advance(30_000);
+    }
+
+    @Test
     void countsFollowASwitchover() {
         setSessions(replica, CAPACITY);
         start();

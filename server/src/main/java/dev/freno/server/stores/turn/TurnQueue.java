@@ -431,6 +431,11 @@ public final class TurnQueue {
         ledger.recordActiveSessions(sessions, chunksBefore, toSeconds(queryNanos), toSeconds(nowNanos));
     }
 
+    /** Records a count of the primary's active sessions while another node is the leader. */
+    public synchronized void recordSessionsAsFollower(int sessions, long nowNanos) {
+        ledger.primary().recordCountAsFollower(sessions, toSeconds(nowNanos));
+    }
+
     /** Returns the apps that take turns at present, sorted by name. */
     public synchronized List<TurnStatus> status(long nowNanos) {
         if (apps.isEmpty()) {

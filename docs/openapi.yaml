@@ -1061,9 +1061,9 @@ components:
         ActiveSessions: {type: integer, description: 'Absent if the sessions cannot be counted; `Text` then has the reason'}
         UsualSessions: {type: integer, description: The mean while no turn runs}
         Capacity: {type: integer, description: Absent if the store has none}
-        Overloaded: {type: boolean, description: 'Whether the sessions stay at or above the capacity, or else far above the usual number'}
+        Overloaded: {type: boolean, description: 'Whether the sessions stay far above the usual number, or above a capacity that the usual number does not fill'}
         Text: {type: string, description: The sessions and the running workers in words}
-        Advice: {type: string, description: Why to set or raise the capacity}
+        Advice: {type: string, description: What an operator should do}
     AppWorkers:
       type: object
       required: [App, Running, Waiting, Limit]

@@ -18,7 +18,8 @@ final class TurnsPrinter {
         PrimaryStatus primary = explanation.primary();
         if (primary != null) {
             WordWrap.wrap("Primary: " + primary.text() + ".", COLUMNS).lines().forEach(out::println);
-            if (primary.advice() != null) {
+            // The advice on the primary is already printed if it is the remedy of the refusal.
+            if (primary.advice() != null && !(primary.advice() + ".").equals(explanation.advice())) {
                 WordWrap.wrap(primary.advice() + ".", COLUMNS).lines().forEach(out::println);
             }
         }

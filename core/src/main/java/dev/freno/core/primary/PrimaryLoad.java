@@ -15,6 +15,11 @@ public record PrimaryLoad(
     /** The queue behind a single chunk drains sooner, and is not reported as an overload. */
     private static final double SHORTEST_OVERLOAD_SECONDS = 3;
 
+    /** Returns a copy with another usual number of sessions, and another time of overload. */
+    public PrimaryLoad withOverload(double usual, double seconds) {
+        return new PrimaryLoad(activeSessions, usual, capacity, seconds, heldSeconds);
+    }
+
     public boolean isOverloaded() {
         return overloadedSeconds >= SHORTEST_OVERLOAD_SECONDS;
     }

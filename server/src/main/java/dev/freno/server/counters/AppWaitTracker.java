@@ -49,6 +49,9 @@ final class AppWaitTracker {
     /** Whether the app's last check was allowed, shortly before or during the present overload of the primary. */
     private boolean mayBeBlocked;
 
+    /** Whether the app took turns at its last check, which the recent samples no longer show once the app is blocked. */
+    private boolean hasTakenTurn;
+
     /** An app's latest verdict, turns and held checks at the time of one sample. */
     static final class Observation {
         @Nullable CheckVerdict latestVerdict;
@@ -77,6 +80,7 @@ final class AppWaitTracker {
             report(refusal, unreportedSleepMillis);
             unreportedSleepMillis = 0;
             silentMillis = 0;
+            hasTakenTurn = seen.turns.granted() > 0;
             refusal = waiting > 0 || seen.latestVerdict == null
                     ? null
                     : causes.findInVerdict(seen.latestVerdict, store, now);
@@ -147,14 +151,14 @@ final class AppWaitTracker {
         WaitCause cause = recentWork.findMainCause();
         int workers = recentWork.countWorkers();
         long turns = recentWork.countTurns();
-        boolean takesTurns = turnsOfStore > 0 && (turns > 0 || workers > 0);
+        boolean takesTurns = (turnsOfStore > 0 && (turns > 0 || workers > 0)) || (mayBeBlocked && hasTakenTurn);
         long silentSeconds = roundDownToSeconds(silentMillis);
         String silence = mayBeBlocked && silentSeconds > 0 ? "may be blocked on the primary" : "";
         return new AppAtWork(
                 plainCheck.app(),
                 store.toString(),
                 workers,
-                takesTurns ? Double.valueOf(Math.round(100.0 * turns / turnsOfStore) / 100.0) : null,
+                takesTurns ? Double.valueOf(Math.round(100.0 * turns / Math.max(1, turnsOfStore)) / 100.0) : null,
                 cause == null ? "" : cause.kind().name(),
                 cause == null ? silence : cause.describe(),
                 silentSeconds,

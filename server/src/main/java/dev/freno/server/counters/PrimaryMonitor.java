@@ -37,24 +37,31 @@ public final class PrimaryMonitor {
         this.waits = waits;
     }
 
-    /** Returns null without a fresh count, and on a follower, whose last counts are from its time as the leader. */
-    public @Nullable PrimaryLoad readLoad(LiveStore store, Moment now) {
+    /** Returns the load that all reports show; null without a fresh count, and on a follower. */
+    public synchronized @Nullable PrimaryLoad readLoad(LiveStore store, Moment now) {
+        PrimaryLoad counted = readCountedLoad(store, now);
+        return counted == null ? null : trackerOf(store).correctLoad(counted, now.nanos());
+    }
+
+    /** A follower's last counts are from its time as the leader. */
+    private @Nullable PrimaryLoad readCountedLoad(LiveStore store, Moment now) {
         return group.isLeader() ? store.turns().primaryLoad(now.nanos()) : null;
     }
 
     public synchronized void takeSample(EventPublisher events, Moment now) {
         trackers.keySet().removeIf(store -> stores.findStore(store) == null);
+        Map<StoreKey, List<AppAtWork>> appsAtWork = group.isLeader() ? waits.listAppsAtWork() : Map.of();
         Set<StoreKey> overloaded = new HashSet<>();
         for (LiveStore store : stores.allStores()) {
             PrimaryTracker tracker = trackerOf(store);
+            List<AppAtWork> apps = appsAtWork.getOrDefault(store.key(), List.of());
+            boolean isNewOverload = tracker.recordSample(readCountedLoad(store, now), apps, now.nanos());
             PrimaryLoad load = readLoad(store, now);
-            boolean isOverloaded = load != null && load.isOverloaded();
-            List<AppAtWork> apps = isOverloaded ? waits.listAppsAtWork(store.key()) : List.of();
-            if (tracker.recordSample(load, apps, now.nanos()) && load != null) {
+            if (isNewOverload && load != null) {
                 events.publish(
                         new Event.PrimaryOverloaded(store.key(), load, PrimaryTracker.listInvolvedApps(load, apps)));
             }
-            if (isOverloaded || tracker.hasLastingOverload()) {
+            if ((load != null && load.isOverloaded()) || tracker.hasLastingOverload()) {
                 overloaded.add(store.key());
             }
             if (tracker.hasLastingOverload() && !apps.isEmpty()) {

@@ -10,7 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the load of one primary, to report each lasting overload once, and to advise a capacity. Not thread-safe. */
+/** Follows the load of one primary, to report each lasting overload once, and to give advice. Not thread-safe. */
 final class PrimaryTracker {
     /** Pacing drains a queue sooner, so an overload of this length needs an operator. */
     private static final int LASTING_SECONDS = 30;
@@ -36,6 +36,12 @@ final class PrimaryTracker {
     private static final String SET_CAPACITY =
             "Set --capacity, or the store's Capacity, to the number of sessions that the primary can serve at once";
 
+    private static final String FIND_LOCK =
+            "The sessions stay high. Look for a lock or a slow query on the primary, also among the sessions of jobs";
+
+    private static final String RAISE_ONLY_IF_FAST = "Raise the capacity only if the application is as fast as usual";
+
+    private final CapacityDiagnosis diagnosis = new CapacityDiagnosis();
     private boolean hasLastingOverload;
     private boolean isReported;
     private long overloadedAtNanos;
@@ -46,12 +52,20 @@ final class PrimaryTracker {
 
     private long plainAppAtNanos;
 
+    /** Whether an app sent plain checks at the time of the latest count. */
+    private boolean hasPlainApps;
+
     /**
      * Returns whether an overload must be reported now.
      *
-     * @param load null without a fresh count
+     * @param counted the load by which the gate decides; null without a fresh count
      */
-    boolean recordSample(@Nullable PrimaryLoad load, List<AppAtWork> apps, long nowNanos) {
+    boolean recordSample(@Nullable PrimaryLoad counted, List<AppAtWork> apps, long nowNanos) {
+        if (counted != null) {
+            hasPlainApps = apps.stream().anyMatch(PrimaryTracker::sendsPlainChecks);
+            diagnosis.recordSample(counted, hasPlainApps, nowNanos);
+        }
+        PrimaryLoad load = counted == null ? null : correctLoad(counted, nowNanos);
         if (load == null || !load.isOverloaded()) {
             calmSamples = load == null ? 0 : Math.min(CALM_SAMPLES, calmSamples + 1);
             hasLastingOverload &= calmSamples < CALM_SAMPLES && nowNanos - overloadedAtNanos < UNCOUNTED_NANOS;
@@ -106,15 +120,41 @@ final class PrimaryTracker {
         return hasLastingOverload;
     }
 
-    /** Returns why to set or raise the capacity, without a final full stop; null if there is no reason to. */
+    /** Returns the load that all reports show, given the load by which the primary's gate decides. */
+    PrimaryLoad correctLoad(PrimaryLoad counted, long nowNanos) {
+        return diagnosis.correctLoad(counted, nowNanos);
+    }
+
+    /**
+     * Returns what an operator should do, without a final full stop; null if there is nothing to do. freno does not see
+     * the application's latency, so the advice to raise a capacity always depends on it.
+     *
+     * @param load a result of {@link #correctLoad}
+     */
     @Nullable String findAdvice(PrimaryLoad load, long nowNanos) {
-        if (load.capacity() > 0) {
-            boolean isFullWithoutJobs =
-                    Math.round(Math.min(load.usualSessions(), load.activeSessions())) >= load.capacity();
-            return isFullWithoutJobs || load.overloadedSeconds() >= LASTING_SECONDS
-                    ? "The sessions keep filling the capacity, which leaves little room for jobs. If the application is"
-                            + " fast all the same, as when sessions wait for a synchronous replica, the capacity is too low"
-                    : null;
+        return load.capacity() > 0 ? adviseWithCapacity(load, nowNanos) : adviseWithoutCapacity(load, nowNanos);
+    }
+
+    private @Nullable String adviseWithCapacity(PrimaryLoad load, long nowNanos) {
+        if (diagnosis.isOvershooting(nowNanos)) {
+            return "The sessions keep rising far above the capacity. Meanwhile, " + EventText.describeApps(plainApps)
+                    + " asked without taking turns. If the sessions fall during a pause, throttle the app that has many"
+                    + " workers, or let it take turns. " + RAISE_ONLY_IF_FAST;
+        }
+        if (diagnosis.isUsuallyFull(load, nowNanos)) {
+            String condition = hasPlainApps
+                    ? "The usual sessions fill the capacity, but include those of apps that take no turns. If they stay"
+                            + " during a pause, and the application is fast"
+                    : "The application alone fills the capacity, which leaves little room for jobs. If the application is fast";
+            return condition + ", the capacity is too low: raise it above " + Math.round(load.usualSessions())
+                    + ". If the application is slow, look for a lock or a slow query";
+        }
+        return load.overloadedSeconds() >= LASTING_SECONDS ? FIND_LOCK + ". " + RAISE_ONLY_IF_FAST : null;
+    }
+
+    private @Nullable String adviseWithoutCapacity(PrimaryLoad load, long nowNanos) {
+        if (load.overloadedSeconds() >= LASTING_SECONDS && !hasPlainApps) {
+            return FIND_LOCK + ". If the application is as fast as usual, jobs may wait needlessly. " + SET_CAPACITY;
         }
         if (!plainApps.isEmpty() && nowNanos - plainAppAtNanos < ADVICE_NANOS) {
             return "The primary was overloaded while " + EventText.describeApps(plainApps)

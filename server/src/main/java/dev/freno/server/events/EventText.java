@@ -51,12 +51,13 @@ public final class EventText {
         };
     }
 
-    /** Returns a phrase such as "17 active sessions, usually 2", or "17 active sessions, capacity 8". */
+    /** Returns a phrase such as "17 active sessions, usually 2", followed by ", capacity 8" if there is one. */
     public static String describeSessions(PrimaryLoad load) {
         long active = Math.round(load.activeSessions());
         return active
                 + (active == 1 ? " active session, " : " active sessions, ")
-                + (load.capacity() > 0 ? "capacity " + load.capacity() : "usually " + Math.round(load.usualSessions()));
+                + "usually " + Math.round(load.usualSessions())
+                + (load.capacity() > 0 ? ", capacity " + load.capacity() : "");
     }
 
     static String describeOverload(PrimaryLoad load, List<String> apps) {
@@ -68,7 +69,9 @@ public final class EventText {
 
     /** Names all apps, or only counts them if they are many. A part of the names would blame those apps alone. */
     public static String describeApps(Collection<String> apps) {
-        return apps.size() > MAX_NAMED_APPS ? apps.size() + " apps" : String.join(", ", apps);
+        return apps.size() > MAX_NAMED_APPS
+                ? apps.size() + " apps"
+                : String.join(apps.size() == 2 ? " and " : ", ", apps);
     }
 
     /** Describes a database account that writes to a store while its apps send no checks. */

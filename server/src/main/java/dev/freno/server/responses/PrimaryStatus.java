@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param activeSessions null if the sessions cannot be counted, as is {@code usualSessions}
  * @param capacity null if the store has none
  * @param text the sessions and the running workers in words, without a final full stop
- * @param advice why to set or raise the capacity, without a final full stop; null if there is no reason to
+ * @param advice what an operator should do, without a final full stop; null if there is nothing to do
  */
 public record PrimaryStatus(
         @Nullable Long activeSessions,

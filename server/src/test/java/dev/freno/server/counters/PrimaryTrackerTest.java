@@ -2,10 +2,13 @@ package dev.freno.server.counters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.primary.Count;
+import dev.freno.core.primary.PrimaryGate;
 import dev.freno.core.primary.PrimaryLoad;
 import dev.freno.server.responses.AppAtWork;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -16,7 +19,9 @@ class PrimaryTrackerTest {
     private static final PrimaryLoad CALM = new PrimaryLoad(2, 2, 0, 0, 0);
 
     private final PrimaryTracker tracker = new PrimaryTracker();
+    private final PrimaryGate gate = new PrimaryGate();
     private long nowNanos;
+    private int eventsWithCapacity;
 
     /** Returns the number of events. */
     private int overloadFor(int seconds, AppAtWork... apps) {
@@ -88,11 +93,86 @@ class PrimaryTrackerTest {
         assertThat(tracker.findAdvice(new PrimaryLoad(3, 2, 0, 0, 120), 0)).contains("2 min", "--capacity");
     }
 
+    /** Passes the counts through a real gate with a capacity of 4, each for a quarter of a second, and returns the report. */
+    private PrimaryLoad repeatCounts(int seconds, List<AppAtWork> apps, int turns, int... sessions) {
+        gate.setCapacity(4);
+        for (int count = 0; count < 20 * seconds; count++) {
+            nowNanos += Duration.ofMillis(50).toNanos();
+            gate.recordCount(new Count(sessions[count / 5 % sessions.length], turns, turns, 0), nowNanos / 1e9);
+            if (count % 20 == 19) {
+                eventsWithCapacity += tracker.recordSample(gate.load(nowNanos / 1e9), apps, nowNanos) ? 1 : 0;
+            }
+        }
+        return tracker.correctLoad(Objects.requireNonNull(gate.load(nowNanos / 1e9)), nowNanos);
+    }
+
     @Test
-    void capacityThatOnlyJobsFillIsNotTooLow() {
-        assertThat(tracker.findAdvice(new PrimaryLoad(8, 2, 8, 0, 0), 0)).isNull();
-        assertThat(tracker.findAdvice(new PrimaryLoad(8, 8, 8, 0, 0), 0)).contains("too low");
-        assertThat(tracker.findAdvice(new PrimaryLoad(12, 2, 8, 40, 0), 0)).contains("too low");
+    void capacityThatOnlyJobsFillGetsNoAdvice() {
+        repeatCounts(60, List.of(), 0, 1);
+        PrimaryLoad load = repeatCounts(60, List.of(WITH_TURNS, PLAIN), 3, 4, 5);
+
+        assertThat(load.isOverloaded()).isFalse();
+        assertThat(tracker.findAdvice(load, nowNanos)).isNull();
+    }
+
+    /** Regression: too low a capacity was reported like a lock, with the same advice. */
+    @Test
+    void capacityThatTheApplicationUsuallyFillsIsTooLowAndNoOverload() {
+        repeatCounts(60, List.of(), 0, 3, 5, 6, 6, 5);
+        PrimaryLoad load = repeatCounts(120, List.of(WITH_TURNS), 0, 5, 6, 4);
+
+        assertThat(load.isOverloaded()).isFalse();
+        assertThat(eventsWithCapacity).isZero();
+        assertThat(tracker.findAdvice(load, nowNanos)).contains("application alone", "raise it above 5");
+        assertThat(tracker.findAdvice(repeatCounts(5, List.of(PLAIN), 0, 5), nowNanos))
+                .contains("during a pause", "raise it above 5");
+    }
+
+    @Test
+    void queueAboveTooLowACapacityIsAnOverloadFromItsOwnStart() {
+        repeatCounts(60, List.of(), 0, 3, 5, 6, 6, 5);
+        repeatCounts(120, List.of(WITH_TURNS), 0, 5);
+        PrimaryLoad load = repeatCounts(40, List.of(WITH_TURNS), 0, 30);
+
+        assertThat(load.overloadedSeconds()).isEqualTo(40);
+        assertThat(eventsWithCapacity).isEqualTo(1);
+        assertThat(tracker.findAdvice(load, nowNanos)).startsWith("The sessions stay high");
+    }
+
+    /** Regression: these workers were never reported as an overload, and the advice was to raise the capacity. */
+    @Test
+    void workersThatKeepOvershootingTheCapacityAreAnOverload() {
+        repeatCounts(20, List.of(), 0, 1);
+        PrimaryLoad load = repeatCounts(600, List.of(PLAIN), 0, 3, 21, 17, 13, 9, 5, 4);
+
+        assertThat(load.overloadedSeconds()).isGreaterThan(590);
+        assertThat(load.usualSessions()).isLessThan(2);
+        assertThat(eventsWithCapacity).isEqualTo(1);
+        assertThat(tracker.findAdvice(load, nowNanos))
+                .contains("gh-ost", "throttle")
+                .doesNotContain("too low");
+
+        PrimaryLoad throttled = repeatCounts(10, List.of(), 0, 1);
+        assertThat(tracker.hasLastingOverload()).isFalse();
+        assertThat(tracker.findAdvice(throttled, nowNanos)).isNull();
+    }
+
+    @Test
+    void lockIsNotBlamedOnAnAppWithPlainChecksAndNeverBecomesUsual() {
+        repeatCounts(60, List.of(PLAIN), 0, 1);
+        PrimaryLoad load = repeatCounts(2 * 3600, List.of(PLAIN), 0, 21);
+
+        assertThat(load.usualSessions()).isLessThan(2);
+        assertThat(tracker.hasLastingOverload()).isTrue();
+        assertThat(tracker.findAdvice(load, nowNanos)).contains("lock").doesNotContain("gh-ost", "too low");
+    }
+
+    @Test
+    void nodeThatStartsDuringAStallStillAlerts() {
+        PrimaryLoad load = repeatCounts(40, List.of(WITH_TURNS), 0, 21);
+
+        assertThat(eventsWithCapacity).isEqualTo(1);
+        assertThat(tracker.findAdvice(load, nowNanos)).contains("If the application is slow, look for a lock");
     }
 
     private static AppAtWork plainApp(String name) {
@@ -107,7 +187,7 @@ class PrimaryTrackerTest {
         overloadFor(10, plainApp("cleanup"), plainApp("audit"));
         overloadFor(10, plainApp("audit"));
 
-        assertThat(tracker.findAdvice(CALM, nowNanos)).contains("while audit, cleanup asked");
+        assertThat(tracker.findAdvice(CALM, nowNanos)).contains("while audit and cleanup asked");
     }
 
     @Test

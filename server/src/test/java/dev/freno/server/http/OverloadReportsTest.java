@@ -100,4 +100,14 @@ class OverloadReportsTest {
 
         assertThat(events).map(Event::text).singleElement().asString().endsWith("apps at work: " + expected);
     }
+
+    @Test
+    void blockedWorkerWithATurnIsNotTakenForOneWithout() throws IOException {
+        sampleSessions(2, 60);
+        store.recordLag(0);
+        assertThat(node.get(CHECK + "?worker=w1").status()).isEqualTo(200);
+        sampleSessions(17, 200);
+
+        assertThat(listApps()).map(AppAtWork::turnShare).containsExactly(0.0);
+    }
 }

@@ -3,6 +3,7 @@ package dev.freno.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.backlog.Backlog;
+import dev.freno.core.check.SessionCount;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.MetricSpec;
@@ -34,8 +35,20 @@ final class StoreWithTurns {
     }
 
     StoreWithTurns(TestNode node, TurnSettings.Mode mode, MetricSpec metric) {
+        this(node, new TurnSettings(mode, Set.of("gem")), metric);
+    }
+
+    StoreWithTurns(TestNode node, int capacity) {
+        this(
+                node,
+                new TurnSettings(TurnSettings.Mode.ON, Set.of(), capacity),
+                new MetricSpec("lag", THRESHOLD, FRESHNESS_NANOS, MetricUnitKind.AGE, false));
+        store.turns().setCapacity(capacity);
+    }
+
+    private StoreWithTurns(TestNode node, TurnSettings turns, MetricSpec metric) {
         this.node = node;
-        var policy = new StoreSpec.CheckPolicy(List.of(), null, false, new TurnSettings(mode, Set.of("gem")));
+        var policy = new StoreSpec.CheckPolicy(List.of(), null, false, turns);
         store = new LiveStore(
                 new StoreSpec(new StoreKey("mysql", "main1"), List.of(metric), HostIgnoreRules.NONE, 0, policy));
         store.setHosts(List.of(TestStores.HOST), node.moments.now());
@@ -98,6 +111,12 @@ final class StoreWithTurns {
             store.turns()
                     .recordActiveSessions(sessions, 0, 0, node.moments.now().nanos());
         }
+    }
+
+    /** Passes a count to the plain checks. */
+    void publishCount(int sessions) {
+        store.setSessionCount(new SessionCount.Counted(
+                TestStores.HOST, sessions, node.moments.now().nanos()));
     }
 
     void failToCountSessions(String problem) {

@@ -236,4 +236,19 @@ class TurnReportsTest {
 
         assertThat(explain(node).turns()).containsExactly(new AppWorkers("purge", 0, 3, "RULE"));
     }
+
+    /** Regression: explain printed "What to do: Nothing" above the advice to raise the capacity, and hid the usual number. */
+    @Test
+    void remedyOfAFullPrimaryIsTheAdviceOnItsCapacity() throws IOException {
+        StoreWithTurns store = new StoreWithTurns(node, 2);
+        store.keepSessionsActive(4, 2);
+        store.publishCount(4);
+        node.counters.primaryMonitor().takeSample(_ -> {}, node.moments.now());
+        ExplainCheckResponse explanation = explain(node);
+
+        assertThat(explanation.advice()).contains("the capacity is too low: raise it above 4");
+        assertThat(explanation.primary())
+                .extracting(PrimaryStatus::text)
+                .isEqualTo("4 active sessions, usually 4, capacity 2");
+    }
 }

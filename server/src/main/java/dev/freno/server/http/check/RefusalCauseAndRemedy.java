@@ -178,7 +178,7 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             case THRESHOLD_AHEAD ->
                 new RefusalCauseAndRemedy(
                         "More writes now would drive the lag above the threshold, or the primary's sessions above its capacity.",
-                        "Nothing: this is normal pacing, and the job continues by itself.");
+                        "Wait. Short waits are normal pacing, and the job continues by itself.");
             case READ_ONLY ->
                 new RefusalCauseAndRemedy(
                         "The primary accepts no writes, for example during a switchover.",

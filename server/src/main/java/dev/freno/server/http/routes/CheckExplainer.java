@@ -97,16 +97,20 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
     }
 
     /**
-     * Returns what the operator should do about a refused check. A refusal by the store's {@code Capacity} usually needs
-     * no action. But if the primary's active sessions stay above the capacity, a lock or a slow query may be the cause.
+     * Returns what the operator should do about a refused check. A refusal by the store's {@code Capacity} needs no
+     * action, unless the primary is overloaded or has advice of its own.
      */
     private @Nullable String findRemedy(@Nullable PrimaryStatus primary) {
         if (primary != null
-                && primary.isOverloaded()
                 && explained.verdict() instanceof CheckVerdict.MetricsVerdict measured
                 && !measured.isAllowed()
                 && measured.decisive().isAboutCapacity()) {
-            return "If the overload lasts, look for a lock or a slow query on the primary. The job continues when there is room.";
+            if (primary.advice() != null) {
+                return primary.advice() + ".";
+            }
+            if (primary.isOverloaded()) {
+                return "If the overload lasts, look for a lock or a slow query on the primary. The job continues when there is room.";
+            }
         }
         RefusalCauseAndRemedy advice = RefusalCauseAndRemedy.of(explained.verdict(), report);
         return advice == null ? null : advice.remedyAsPlainText();

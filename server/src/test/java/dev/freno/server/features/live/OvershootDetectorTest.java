@@ -88,7 +88,7 @@ class OvershootDetectorTest {
         recordLags(apps, 0, 4, 0, 3);
 
         assertThat(detector.findAdvice(store(true), 0))
-                .contains("audit, cleanup", "the app that writes most")
+                .contains("audit and cleanup", "the app that writes most")
                 .doesNotContain("\"audit\"");
     }
 }

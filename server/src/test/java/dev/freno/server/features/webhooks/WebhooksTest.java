@@ -213,7 +213,7 @@ class WebhooksTest {
 
         assertThat(await(1).text())
                 .isEqualTo("mysql/main1: the primary has been overloaded for 30 s, with 17 active sessions,"
-                        + " capacity 8; apps at work: purge.");
+                        + " usually 2, capacity 8; apps at work: purge.");
     }
 
     @Test

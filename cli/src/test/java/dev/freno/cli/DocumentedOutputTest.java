@@ -188,7 +188,7 @@ class DocumentedOutputTest {
     void explainAddsAdvice() {
         assertThat(explain()).isEqualTo("""
                 archiver must wait on main1: replica-2:3306 is 2.71 s behind, the threshold is 1 s.
-                What to do: Wait, or find out which transaction or lock delays the server. If jobs can do without that server, leave it out with 'freno skip-host'.
+                What to do: Wait, or find out which transaction or lock delays the server. If the server is a replica that jobs can do without, leave it out with 'freno skip-host'.
                 """);
     }
 

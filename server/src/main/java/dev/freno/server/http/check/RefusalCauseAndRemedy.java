@@ -8,6 +8,7 @@ import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.sources.HostControls;
 import dev.freno.server.stores.report.StoreReport;
@@ -49,6 +50,12 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
             "The store has a capacity, but freno cannot count the primary's sessions.",
             "`freno status` shows why the primary's sessions cannot be counted.");
 
+    /** Skipping the primary would switch off the protection that the operator has configured. */
+    private static final RefusalCauseAndRemedy PRIMARY_ABOVE_THRESHOLD = new RefusalCauseAndRemedy(
+            "A metric of the primary, such as `busy`, is above its threshold.",
+            "Wait, or find out which queries or transactions keep the primary above the threshold. If the application"
+                    + " is healthy at this value, raise the metric's threshold.");
+
     /** The primary reports only how far a standby is behind, so freno often cannot see which cause applies. */
     private static final RefusalCauseAndRemedy STANDBY_LAGS = new RefusalCauseAndRemedy(
             "A PostgreSQL standby lags.",
@@ -82,9 +89,19 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
         if (cause == null && store != null && isLaggingStandby(store, finding)) {
             return STANDBY_LAGS;
         }
+        if (cause == null && store != null && isPrimaryAboveThreshold(store, finding)) {
+            return PRIMARY_ABOVE_THRESHOLD;
+        }
         RefusalCauseAndRemedy usual =
                 cause != null ? of(cause) : finding.failure() != null ? of(finding.failure()) : of(verdict.reason());
         return store == null ? usual : usual.adaptToStore(store, finding, cause);
+    }
+
+    private static boolean isPrimaryAboveThreshold(StoreReport store, MetricCheckResult finding) {
+        return finding.reason() == CheckReason.THRESHOLD_EXCEEDED
+                && store.state().spec().metrics().stream()
+                        .anyMatch(metric -> metric.probeTarget() == ProbeTarget.PRIMARY
+                                && metric.name().equals(finding.metric()));
     }
 
     private static boolean isLaggingStandby(StoreReport store, MetricCheckResult finding) {
@@ -173,8 +190,8 @@ public record RefusalCauseAndRemedy(String cause, String remedy) {
                 new RefusalCauseAndRemedy(
                         "A replica lags, or another metric is above its threshold. `Host` in the answer names the"
                                 + " server.",
-                        "Wait, or find out which transaction or lock delays the server. If jobs can do without that server,"
-                                + " leave it out with `freno skip-host`.");
+                        "Wait, or find out which transaction or lock delays the server. If the server is a replica that jobs"
+                                + " can do without, leave it out with `freno skip-host`.");
             case THRESHOLD_AHEAD ->
                 new RefusalCauseAndRemedy(
                         "More writes now would drive the lag above the threshold, or the primary's sessions above its capacity.",

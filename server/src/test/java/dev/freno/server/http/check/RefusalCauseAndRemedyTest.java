@@ -7,6 +7,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.HostIgnoreRules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
@@ -22,9 +23,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The advice for a server without a replication source, which may be a detached copy or a new primary. */
+/** Tests that no advice retires or skips a server that is, or may be, the primary. */
 class RefusalCauseAndRemedyTest {
     private static final InstanceKey WITHOUT_SOURCE = new InstanceKey("db1", 3306);
     private static final InstanceKey OTHER = new InstanceKey("db2", 3306);
@@ -42,6 +44,22 @@ class RefusalCauseAndRemedyTest {
         assertThat(adviceWhileTheOtherServerHas(failure))
                 .contains("If your applications write to this server")
                 .doesNotContain("forget-host");
+    }
+
+    /** Regression: for the metric busy, the advice was to skip the primary. */
+    @ParameterizedTest
+    @CsvSource({"PRIMARY, false", "REPLICAS, true"})
+    void skipHostIsNotAdvisedForAMetricOfThePrimary(MetricSpec.ProbeTarget target, boolean isAdvised) {
+        var metric = new MetricSpec("busy", 4, 1_000_000, MetricUnitKind.NUMBER, false, target);
+        LiveStore store =
+                new LiveStore(new StoreSpec(new StoreKey("mysql", "shop"), List.of(metric), HostIgnoreRules.NONE));
+        store.setHosts(List.of(OTHER), NOW);
+        store.recordReading(OTHER, 0, MetricReading.ofMeasurement(9, 0), NOW);
+        StoreReport report = store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
+
+        String remedy = Objects.requireNonNull(RefusalCauseAndRemedy.of(report.verdict(NOW), report))
+                .remedy();
+        assertThat(remedy.contains("skip-host")).isEqualTo(isAdvised);
     }
 
     private static String adviceWhileTheOtherServerHas(ProbeFailureKind failure) {

@@ -277,7 +277,7 @@ public final class StoreJsonRenderer {
             HostReading host, MetricSpec metric, boolean dormant, @Nullable Long failingSinceNanos, Moment now) {
         String name = host.host().toString();
         HostStatus status = host.status(metric.freshnessNanos(), now.nanos());
-        String why = status == HostStatus.COUNTED ? null : status.name();
+        String why = status != HostStatus.COUNTED ? status.name() : metric.watchOnly() ? "ONLY_WATCHED" : null;
         return switch (host.reading()) {
             case MetricReading.Value value -> {
                 long age = Math.max(0, now.nanos() - value.atNanos());

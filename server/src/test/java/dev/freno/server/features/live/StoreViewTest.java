@@ -172,6 +172,30 @@ class StoreViewTest {
                 .contains(HOST.toString());
     }
 
+    /** Regression: the oldest snapshot of a PostgreSQL primary was listed as a host that counts. */
+    @Test
+    void valueOfAWatchedMetricDoesNotCount() {
+        InstanceKey snapshot = new InstanceKey("snapshot", InstanceKey.NO_PORT);
+        var watched = new MetricSpec(
+                "snapshot", 600, 1_000_000, MetricUnitKind.SECONDS, false, MetricSpec.ProbeTarget.FOLLOWERS, true);
+        LiveStore store = new LiveStore(new StoreSpec(
+                new StoreKey("postgresql", "main"),
+                List.of(new MetricSpec("lag", 1, 1_000_000), watched),
+                HostIgnoreRules.NONE));
+        store.setHosts(List.of(HOST, snapshot), NOW);
+        store.updateHostStatuses(
+                (metric, host) ->
+                        metric.equals(watched) == host.equals(snapshot) ? HostStatus.COUNTED : HostStatus.IGNORED,
+                NOW);
+        store.recordReading(HOST, 0, MetricReading.ofMeasurement(0.1, 0), NOW);
+        store.recordReading(snapshot, 1, MetricReading.ofMeasurement(4.9, 0), NOW);
+
+        assertThat(shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)))
+                        .getObjects("Followers"))
+                .extracting(host -> host.getString("Why"))
+                .containsExactly("ONLY_WATCHED");
+    }
+
     /** Regression: while a metric of the primary was nearest to its threshold, all replicas were omitted. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})

@@ -169,10 +169,10 @@ export default function view(state, { name, query, go }) {
       const verb = host.why === 'SKIPPED' ? 'Recover' : 'Skip'
       row.className = sign
       say(row, cells([
-        [icon(host.why === 'SKIPPED' ? 'hand' : sign), host.name],
+        [icon(host.why === 'SKIPPED' ? 'hand' : sign), host.name === 'snapshot' ? 'the oldest snapshot' : host.name],
         host.value == null && sign === 'failing' ? `no value for ${words.span(host.ageMillis)}` : words.amount(host.value, host.unit),
         words.counts(store, host, state.skipped.find(skip => words.isHost(host.name, skip.host, store)), state.now),
-        h('button.change', { 'data-host': host.name, 'aria-label': `${verb} ${host.name}` }, verb),
+        host.why !== 'ONLY_WATCHED' && h('button.change', { 'data-host': host.name, 'aria-label': `${verb} ${host.name}` }, verb),
       ]))
     })
   }

@@ -130,6 +130,7 @@ const reasons = {
   IGNORED: 'No. The configuration leaves it out.',
   HTTP_CHECK_404: 'No. Its HTTP check says so.',
   PRIMARY: 'No. It is the primary.',
+  ONLY_WATCHED: 'No. The metric is only watched.',
   JOINING: 'Not yet. It is new, and has to catch up.',
 }
 export function counts(store, host, skip, now) {

@@ -264,8 +264,14 @@ public final class NodeStatus {
             return status.reason().equals("RECOVERING");
         }
 
-        /** Returns the store's load: its metric value as a multiple of the threshold. */
+        /**
+         * Returns the store's load: its metric value as a multiple of the threshold. The lag of an overloaded primary's
+         * replicas is often 0, which would read as an idle store.
+         */
         String formatLoad() {
+            if (acceptsWrites() && hasOverloadedPrimary()) {
+                return "overloaded";
+            }
             Double load = status.load();
             return load == null ? "" : DisplayFormat.formatWithOneDecimal(load);
         }

@@ -114,13 +114,14 @@ class StoresCommandTest {
     @Test
     void statusShowsAnOverloadedPrimaryAndTheRunningWorkers() {
         try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
-                {"You": {}, "Leader": "a", "Stores": [{"Name": "mysql/main1", "Reason": "OK",
+                {"You": {}, "Leader": "a", "Stores": [{"Name": "mysql/main1", "Reason": "OK", "Load": 0,
                   "Primary": {"Overloaded": true, "Text": "17 active sessions, usually 2", "Advice": "Set --capacity"},
                   "Turns": [{"App": "purge", "Running": 1, "Waiting": 15}]}],
                  "Apps": [{"Name": "purge", "Now": [{"Store": "mysql/main1", "Work": {"Workers": 16}}]}]}""")) {
             assertThat(CommandNode.runWithoutServer("status", "--server", node.url())
                             .out())
                     .startsWith("The primary of main1 is overloaded.")
+                    .contains("accepts  overloaded")
                     .contains("Primary of main1: 17 active sessions, usually 2.", "Set --capacity.", "1 of 16");
         }
     }

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** The store {@code mysql/main1} of a {@link TestNode}. Its replica applies turns only when the test records a lag. */
-final class StoreWithTurns {
+public final class StoreWithTurns {
     static final String CHECK = "/check/purge/mysql/main1";
     static final double THRESHOLD = 60;
     static final long FRESHNESS_NANOS = Duration.ofMinutes(5).toNanos();
@@ -38,7 +38,8 @@ final class StoreWithTurns {
         this(node, new TurnSettings(mode, Set.of("gem")), metric);
     }
 
-    StoreWithTurns(TestNode node, int capacity) {
+    /** Adds the store to the node, with a capacity. */
+    public StoreWithTurns(TestNode node, int capacity) {
         this(
                 node,
                 new TurnSettings(TurnSettings.Mode.ON, Set.of(), capacity),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.backlog.Backlog;
 import dev.freno.server.counters.WaitMeter;
+import dev.freno.server.http.StoreWithTurns;
 import dev.freno.server.http.TestNode;
 import dev.freno.server.http.TestStores;
 import java.io.IOException;
@@ -44,6 +45,7 @@ class MonitoringTest {
     @BeforeAll
     static void scrape() throws Exception {
         try (TestNode node = new TestNode()) {
+            var _ = new StoreWithTurns(node, 8);
             node.get("/check/app/mysql/ok");
             node.served
                     .allStores()
@@ -143,6 +145,15 @@ class MonitoringTest {
         all(dashboard().at("/templating/list"))
                 .filter(variable -> variable.has("definition"))
                 .forEach(variable -> assertExposed(variable.get("definition").asString()));
+    }
+
+    @Test
+    void dashboardShowsTheSessionsOfThePrimary() throws IOException {
+        assertThat(Files.readString(DASHBOARD))
+                .contains(
+                        "freno_primary_active_sessions",
+                        "freno_primary_usual_sessions",
+                        "freno_primary_capacity_sessions");
     }
 
     @Test

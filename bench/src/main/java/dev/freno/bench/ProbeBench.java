@@ -62,6 +62,11 @@ final class ProbeBench extends Bench.ComparisonBench {
             description = "A store for each host, and as many stores of PostgreSQL beside them.")
     private boolean postgresql;
 
+    @Option(
+            names = "--job",
+            description = "Ask the first store with GET, as a job does, so that it is probed more often.")
+    private boolean job;
+
     private record ProbeRateAndResourceUsage(
             double allowedFraction, double probesPerSecond, double cores, double mebibytes, double threads) {
         @Override
@@ -170,7 +175,7 @@ final class ProbeBench extends Bench.ComparisonBench {
                         .toList());
     }
 
-    private static ProbeRateAndResourceUsage measure(
+    private ProbeRateAndResourceUsage measure(
             MariaDbTestServer server, @Nullable PostgresCluster postgres, FrenoNodeProcess node)
             throws IOException, InterruptedException {
         node.resumeProcess();
@@ -192,16 +197,15 @@ final class ProbeBench extends Bench.ComparisonBench {
     }
 
     /**
-     * Sends checks for the length of a round, and returns the fraction that was allowed. The checks use HEAD, because
-     * GET would make freno probe the hosts more often.
+     * Sends checks for the length of a round, and returns the fraction that was allowed. Without {@code --job}, the
+     * checks use HEAD, because GET would make freno probe the hosts more often.
      */
-    private static double measureFractionOfAllowedChecks(FrenoNodeProcess node)
-            throws IOException, InterruptedException {
+    private double measureFractionOfAllowedChecks(FrenoNodeProcess node) throws IOException, InterruptedException {
         try (SimpleHttpClient client = new SimpleHttpClient(node.httpAddress(), ROUND)) {
             int allowed = 0;
             for (int i = 0; i < CHECKS; i++) {
                 Thread.sleep(ROUND.dividedBy(CHECKS));
-                client.sendRequest("HEAD", StoresConfigJson.CHECK_PATH);
+                client.sendRequest(job ? "GET" : "HEAD", StoresConfigJson.CHECK_PATH);
                 allowed += client.receiveResponse() == 200 ? 1 : 0;
             }
             return (double) allowed / CHECKS;

@@ -253,7 +253,7 @@ public final class Decision {
         MetricCheckResult lag = findings.size() == 1 ? decisive : findLagMetricResult(findings, metrics, decisive);
         CheckVerdict.MetricsVerdict measured = new CheckVerdict.MetricsVerdict(reason, decisive, lag, findings, null);
         MetricCheckResult lackOfRoom = reason == CheckReason.OK && isPlainWrite(request)
-                ? store.findCapacityRefusal(inputs.now().nanos())
+                ? store.findCapacityRefusal(request.lowPriority(), inputs.now().nanos())
                 : null;
         if (lackOfRoom != null) {
             measured = new CheckVerdict.MetricsVerdict(lackOfRoom.reason(), lackOfRoom, lag, findings, null);

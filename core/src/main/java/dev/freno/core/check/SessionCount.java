@@ -12,12 +12,12 @@ public sealed interface SessionCount {
     SessionCount PENDING = new Pending();
 
     /** Returns why a write must wait, or null if the primary has room for it. */
-    @Nullable MetricCheckResult findRefusal(int capacity, long nowNanos);
+    @Nullable MetricCheckResult findRefusal(int capacity, boolean isLowPriority, long nowNanos);
 
     /** The first count is under way, as after a failover, an election or a time of dormancy. */
     record Pending() implements SessionCount {
         @Override
-        public MetricCheckResult findRefusal(int capacity, long nowNanos) {
+        public MetricCheckResult findRefusal(int capacity, boolean isLowPriority, long nowNanos) {
             return new MetricCheckResult(
                     METRIC, CheckReason.NOT_COLLECTED_YET, 0, capacity, null, MetricCheckResult.NO_AGE, null);
         }
@@ -26,7 +26,7 @@ public sealed interface SessionCount {
     /** The sessions cannot be counted. The problem has the reason and the remedy. */
     record Failed(String problem) implements SessionCount {
         @Override
-        public MetricCheckResult findRefusal(int capacity, long nowNanos) {
+        public MetricCheckResult findRefusal(int capacity, boolean isLowPriority, long nowNanos) {
             return new MetricCheckResult(
                     METRIC,
                     CheckReason.PROBE_FAILED,
@@ -38,22 +38,31 @@ public sealed interface SessionCount {
         }
     }
 
-    /** A count that the primary has returned at the given instant. */
-    record Counted(InstanceKey primary, int sessions, long atNanos) implements SessionCount {
+    /**
+     * A count that the primary has returned at the given instant.
+     *
+     * @param yieldingSessions the sessions of turns, which make room for a write of normal priority
+     */
+    record Counted(InstanceKey primary, int sessions, int yieldingSessions, long atNanos) implements SessionCount {
         /** Counts are at most a second apart, and a count may have to wait for a slow probe. */
         private static final long VALID_NANOS = 3_000_000_000L;
 
         /** An older count was taken before checks made the counts frequent, and may show a burst that is over. */
         static final long CURRENT_NANOS = 100_000_000L;
 
+        /** Creates a count that includes no turns. */
+        public Counted(InstanceKey primary, int sessions, long atNanos) {
+            this(primary, sessions, 0, atNanos);
+        }
+
         @Override
-        public @Nullable MetricCheckResult findRefusal(int capacity, long nowNanos) {
+        public @Nullable MetricCheckResult findRefusal(int capacity, boolean isLowPriority, long nowNanos) {
             long ageNanos = Math.max(0, nowNanos - atNanos);
             if (ageNanos > VALID_NANOS) {
                 return new MetricCheckResult(
                         METRIC, CheckReason.STALE, 0, capacity, primary, ageNanos, ProbeFailureKind.STALE);
             }
-            return sessions < capacity
+            return sessions - (isLowPriority ? 0 : yieldingSessions) < capacity
                     ? null
                     : new MetricCheckResult(
                             METRIC, CheckReason.THRESHOLD_AHEAD, sessions, capacity, primary, ageNanos, null);

@@ -117,9 +117,9 @@ public record StoreState(
     }
 
     /** Returns why the store's capacity holds a write; null if the primary has room, or the store has no capacity. */
-    public @Nullable MetricCheckResult findCapacityRefusal(long nowNanos) {
+    public @Nullable MetricCheckResult findCapacityRefusal(boolean isLowPriority, long nowNanos) {
         int capacity = spec.policy().turns().capacity();
-        return capacity == 0 ? null : sessions.findRefusal(capacity, nowNanos);
+        return capacity == 0 ? null : sessions.findRefusal(capacity, isLowPriority, nowNanos);
     }
 
     /** Returns the state of a store that has no readings yet. */

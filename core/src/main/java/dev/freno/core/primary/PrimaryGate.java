@@ -19,12 +19,24 @@ public final class PrimaryGate {
     /** Reports show the mean sessions of about this many seconds, because single counts scatter widely. */
     private static final double REPORTED_SECONDS = 0.5;
 
+    /**
+     * Running turns may have no session, as in a pool whose threads are idle. So a primary that stays above its capacity for
+     * this long is full for plain checks, however many turns run.
+     */
+    private static final double LONGEST_YIELD_SECONDS = 1;
+
     private RoomGuess guess = new RoomGuess(null);
     private FollowerCounts followerCounts = new FollowerCounts();
     /** 0 if the store has no capacity. */
     private int capacity;
     /** The latest count, plus the turns that have started since, minus those that have ended since. */
     private int expectedSessions;
+
+    /** Whether the latest turn has started below the capacity, and not only because of the floor. */
+    private boolean hasStartedWithRoom;
+
+    /** How many sessions of the latest count may be those of turns. */
+    private int countedChunks;
 
     private double meanSessions;
     private double countedAt = Double.NEGATIVE_INFINITY;
@@ -43,7 +55,20 @@ public final class PrimaryGate {
         boolean isFloorDue = isFloorDue(demand.runningOfApp(), now);
         return capacity == 0
                 ? guess.requestRoom(demand, isFloorDue, now - countedAt, now)
-                : isFloorDue || (isCounted(now) && expectedSessions < capacity);
+                : isFloorDue || isBelowCapacity(now);
+    }
+
+    private boolean isBelowCapacity(double now) {
+        return isCounted(now) && expectedSessions < capacity;
+    }
+
+    /**
+     * Returns how many sessions of the latest count belong to turns that yield to the writes of plain checks. Turns refill
+     * each free place at once, so a poller such as gh-ost would otherwise never find room. The floor does not yield.
+     */
+    public int countYieldingSessions() {
+        boolean doTurnsYield = hasStartedWithRoom && countedAt - withinCapacityAt < LONGEST_YIELD_SECONDS;
+        return doTurnsYield ? Math.min(countedChunks, capacity) : 0;
     }
 
     /** Returns whether the turns have rested for so long that an app gets a turn however full the primary is. */
@@ -57,6 +82,7 @@ public final class PrimaryGate {
      * @param runningOfApp including the new turn
      */
     public boolean recordStart(ChunkTrial trial, int runningOfApp, double now) {
+        hasStartedWithRoom = isBelowCapacity(now);
         expectedSessions++;
         postponeFloor(trial, MAX_REST, now);
         return guess.recordStart(trial, runningOfApp, now) && capacity == 0 && isCounted(now);
@@ -95,6 +121,7 @@ public final class PrimaryGate {
         }
         countedAt = now;
         expectedSessions = sessions;
+        countedChunks = count.chunks();
         meanSessions += (sessions - meanSessions) * Math.min(1, elapsed / REPORTED_SECONDS);
         guess.recordCount(count, Math.min(elapsed, STALE_SECONDS), now);
     }

@@ -104,7 +104,7 @@ public final class ConfigKeys {
                 Watch | boolean | false | | record the metric, but never refuse writes because of its value. On by default for the metric `snapshot`, and for `busy` without a threshold
                 Turns | `on`, `replicas`, `off` | "on" | | whether workers take [turns](turns.md); with `replicas`, the load on the primary does not limit the turns. With `off`, only a `Capacity` gives and limits turns
                 TurnApps | list of strings | [] | | apps whose plain checks [take turns by a delayed answer](turns.md#the-originals-ruby-gem)
-                Capacity | integer, 0–100000 | 0 | guards | how many [active sessions](databases.md#active-sessions) the primary can serve at once. Turns fill the primary up to this number, and plain write checks are refused while it is full; 0 for no such limit
+                Capacity | integer, 0–100000 | 0 | guards | how many [active sessions](databases.md#active-sessions) the primary can serve at once. Turns fill the primary up to this number, and plain write checks are refused while other sessions fill it; 0 for no such limit
                 Foresight | boolean | false | guards | refuse plain write checks while a replica's [backlog](turns.md#plain-checks) is too large
                 ProbeIntervalMillis | integer, 1–60000 | 50 | rare | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#queries)
                 MaxProbeMillis | integer, 0–60000 | 500 | rare | probe interval for hosts whose lag is [far below the threshold](databases.md#queries); 0 turns this slower probing off

@@ -178,13 +178,14 @@ final class PrimarySessionSampler {
         switch (result) {
             case ProbeResult.ActiveSessions(int count, boolean includesBinlogDumps) -> {
                 int sessions = Math.max(0, count - (includesBinlogDumps ? servers.countDirectReplicas(server) : 0));
-                live.setSessionCount(new SessionCount.Counted(server.key, sessions, nowNanos));
                 if (intervals.isLeader()) {
                     long waitedNanos = hidesWaitsForCores ? nowNanos - askedNanos : 0;
                     live.turns().recordActiveSessions(sessions, chunksBefore, waitedNanos, nowNanos);
                 } else {
                     live.turns().recordSessionsAsFollower(sessions, nowNanos);
                 }
+                live.setSessionCount(new SessionCount.Counted(
+                        server.key, sessions, live.turns().countYieldingSessions(), nowNanos));
                 adaptPauseToCost(nowNanos - askedNanos);
             }
             case ProbeResult.UncountedSessions(String error) -> {

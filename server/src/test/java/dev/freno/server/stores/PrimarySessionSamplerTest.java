@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
+import dev.freno.core.check.CheckRequest.CheckOrigin;
 import dev.freno.core.store.TurnSettings;
 import dev.freno.server.stores.check.CheckOptions;
 import dev.freno.server.stores.check.Checker;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the capacity from the counts to the answers, with a primary, a replica and a simulated clock. */
 class PrimarySessionSamplerTest {
     private static final CheckRequest JOB = CheckRequest.forWriteCheck("job", "mysql", "main");
+    private static final CheckRequest PURGE = CheckRequest.forWriteCheck("purge", "mysql", "main");
     private static final int CAPACITY = 4;
 
     private final ScriptedServer primary = new ScriptedServer(1);
@@ -67,9 +69,9 @@ class PrimarySessionSamplerTest {
         freno.advanceTime(Duration.ofMillis(millis));
     }
 
-    private CompletableFuture<TurnAnswer> send(Duration wait) {
+    private CompletableFuture<TurnAnswer> send(CheckRequest check, Duration wait) {
         return checks.answerCheck(
-                        JOB,
+                        check,
                         new CheckOptions(wait, null, false),
                         () -> 0,
                         "client",
@@ -79,7 +81,11 @@ class PrimarySessionSamplerTest {
     }
 
     private CheckReason check() {
-        var answer = send(Duration.ZERO);
+        return check(JOB);
+    }
+
+    private CheckReason check(CheckRequest check) {
+        var answer = send(check, Duration.ZERO);
         advance(250);
         assertThat(answer).isDone();
         return answer.join().verdict().reason();
@@ -92,7 +98,7 @@ class PrimarySessionSamplerTest {
         setSessions(primary, CAPACITY);
         advance(1000);
         assertThat(check()).isEqualTo(CheckReason.THRESHOLD_AHEAD);
-        var waiting = send(Duration.ofSeconds(30));
+        var waiting = send(JOB, Duration.ofSeconds(30));
         advance(10_000);
 
         assertThat(waiting).isNotDone();
@@ -106,6 +112,67 @@ class PrimarySessionSamplerTest {
         advance(100);
         assertThat(waiting)
                 .isCompletedWithValueMatching(answer -> answer.verdict().isAllowed());
+    }
+
+    private void startTurns(int workers) {
+        for (int worker = 0; worker < workers; worker++) {
+            Duration wait = Duration.ofSeconds(3);
+            var options = new CheckOptions(wait, "w" + worker, false);
+            var answer = checks.answerCheck(PURGE, options, () -> 0, "client", freno.now + wait.toNanos(), _ -> {})
+                    .toCompletableFuture();
+            advance(20);
+            assertThat(answer.getNow(null)).isInstanceOf(TurnAnswer.Granted.class);
+        }
+    }
+
+    /** Lets turns fill the capacity. The replica does not limit these turns. */
+    private void fillCapacityWithTurns() {
+        setup.turns = new TurnSettings(TurnSettings.Mode.OFF, Set.of(), CAPACITY);
+        start();
+        startTurns(CAPACITY);
+        setSessions(primary, CAPACITY);
+        advance(100);
+    }
+
+    /** Regression: turns refilled each free place at once, so that hardly any check of gh-ost passed. */
+    @Test
+    void plainCheckPassesWhileOnlyTurnsFillTheCapacity() {
+        fillCapacityWithTurns();
+
+        assertThat(check()).isEqualTo(CheckReason.OK);
+        assertThat(check(new CheckRequest("cleanup", "mysql", "main", null, false, true, CheckOrigin.CLIENT)))
+                .isEqualTo(CheckReason.THRESHOLD_AHEAD);
+    }
+
+    @Test
+    void plainCheckIsRefusedIfOtherSessionsFillTheCapacityBesideTheTurns() {
+        fillCapacityWithTurns();
+        setSessions(primary, 2 * CAPACITY);
+        advance(100);
+
+        assertThat(check()).isEqualTo(CheckReason.THRESHOLD_AHEAD);
+    }
+
+    @Test
+    void turnsOfIdleWorkersDoNotHideALastingExcessFromPlainChecks() {
+        fillCapacityWithTurns();
+        setSessions(primary, CAPACITY + 1);
+        advance(100);
+        assertThat(check()).isEqualTo(CheckReason.OK);
+        advance(750);
+
+        assertThat(freno.live.turns().possibleChunks()).isEqualTo(CAPACITY);
+        assertThat(check()).isEqualTo(CheckReason.THRESHOLD_AHEAD);
+    }
+
+    @Test
+    void turnOfTheFloorMakesNoRoomForPlainChecks() {
+        setSessions(primary, CAPACITY);
+        start();
+        startTurns(1);
+        advance(100);
+
+        assertThat(check()).isEqualTo(CheckReason.THRESHOLD_AHEAD);
     }
 
     @Test

@@ -169,7 +169,7 @@ public final class Checker {
     /** Returns whether the capacity of a store that this store requires leaves no room for the app's write. */
     boolean isRequiredPrimaryFull(CheckRequest request, LiveStore store, Moment now) {
         for (LiveStore other : stores.requiredStores(store).values()) {
-            if (other.state().findCapacityRefusal(now.nanos()) != null
+            if (other.state().findCapacityRefusal(request.lowPriority(), now.nanos()) != null
                     && request.forStore(other.key().name()).findExemption(group.rules(), now.epochMillis()) == null) {
                 return true;
             }
@@ -225,7 +225,7 @@ public final class Checker {
                 && measured.slowsJobsDown()
                 && replicaProgress(store, now) == ReplicaProgress.Unmeasured.CAPACITY_ONLY
                 && storeAndRequiredStores(request).stream()
-                        .allMatch(each -> each.state().findCapacityRefusal(now.nanos()) == null);
+                        .allMatch(each -> each.state().findCapacityRefusal(request.lowPriority(), now.nanos()) == null);
     }
 
     /** Returns whether a throttle withholds the app's turns, at least for a part of the time. */

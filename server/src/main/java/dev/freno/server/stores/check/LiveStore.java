@@ -186,8 +186,9 @@ public final class LiveStore {
     public void setSessionCount(SessionCount latest) {
         if (!latest.equals(state.sessions())) {
             state = state.withSessions(latest);
+            int capacity = spec.policy().turns().capacity();
             primaryFullSinceNanos =
-                    latest instanceof SessionCount.Counted count && state.findCapacityRefusal(count.atNanos()) != null
+                    latest instanceof SessionCount.Counted count && count.sessions() >= capacity && capacity > 0
                             ? Math.min(primaryFullSinceNanos, count.atNanos())
                             : NOT_FULL;
         }

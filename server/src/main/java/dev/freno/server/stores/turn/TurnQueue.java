@@ -436,6 +436,11 @@ public final class TurnQueue {
         ledger.primary().recordCountAsFollower(sessions, toSeconds(nowNanos));
     }
 
+    /** Returns how many sessions of the latest count belong to turns that yield to the writes of plain checks. */
+    public synchronized int countYieldingSessions() {
+        return ledger.primary().countYieldingSessions();
+    }
+
     /** Returns the apps that take turns at present, sorted by name. */
     public synchronized List<TurnStatus> status(long nowNanos) {
         if (apps.isEmpty()) {

@@ -306,12 +306,33 @@ final class ProbedServers {
         };
     }
 
-    /** Returns the primary, or the standalone server; null if the store has none, or several. */
+    /**
+     * Returns the server to which the application writes: the primary, the writable server of a master-master pair, or
+     * the standalone server. Returns null if the store has none, or several.
+     */
     @Nullable ProbedServer findOnlyPrimary() {
-        Set<InstanceKey> candidates =
-                roles().primaries().isEmpty() ? listed : roles().primaries().keySet();
+        Set<InstanceKey> primaries = roles().primaries().keySet();
+        if (primaries.size() > 1) {
+            return findOnlyWriterAmong(primaries);
+        }
+        Set<InstanceKey> candidates = primaries.isEmpty() ? listed : primaries;
         InstanceKey only = candidates.size() == 1 ? candidates.iterator().next() : null;
         return only != null && isPrimaryOrStandalone(only) ? probedServers.get(only) : null;
+    }
+
+    /**
+     * A read-only primary has a lag behind the writable one, and two writable primaries have a lag behind each other. One
+     * server appears twice if the store lists it by another address than its replicas use.
+     */
+    private @Nullable ProbedServer findOnlyWriterAmong(Set<InstanceKey> primaries) {
+        List<InstanceKey> writers =
+                primaries.stream().filter(roles()::isPrimaryWithoutLag).sorted().toList();
+        if (writers.isEmpty() || !probedServers.keySet().containsAll(writers)) {
+            return null;
+        }
+        List<ProbedServer> addresses = writers.stream().map(probedServers::get).toList();
+        ProbedServer first = addresses.getFirst();
+        return addresses.stream().skip(1).allMatch(first::isSameServerAs) ? first : null;
     }
 
     /** Counts the probed replicas that are receiving a server's binary log. */

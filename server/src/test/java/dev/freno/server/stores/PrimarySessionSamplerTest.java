@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the capacity from the counts to the answers, with a primary, a replica and a simulated clock. */
 class PrimarySessionSamplerTest {
@@ -49,7 +51,11 @@ class PrimarySessionSamplerTest {
     }
 
     private void start() {
-        freno = setup.buildStore().listHosts(primary, replica);
+        start(primary, replica);
+    }
+
+    private void start(ScriptedServer... hosts) {
+        freno = setup.buildStore().addUnlistedServer(primary).listHosts(hosts);
         StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of());
         stores.replaceStores(List.of(freno.live));
         checks = new TurnChecks(
@@ -311,6 +317,47 @@ class PrimarySessionSamplerTest {
 
         assertThat(check()).isEqualTo(CheckReason.THRESHOLD_AHEAD);
         assertThat(countsInOneSecond()).isZero();
+    }
+
+    /** Regression: a capacity refused all checks of such a pair, because of "several primaries". */
+    @ParameterizedTest
+    @EnumSource(names = {"OF_THE_SERVER", "BY_POSITION"})
+    void countsFollowTheWritableServerOfAPair(ServerSettings.LagMethod lag) {
+        setup.lag = lag;
+        primary.replicatingFrom(replica);
+        replica.isReadOnly = true;
+        setSessions(replica, CAPACITY);
+        start();
+        assertThat(check()).isEqualTo(CheckReason.OK);
+        assertThat(replica.sessionCounts).isZero();
+
+        primary.isReadOnly = true;
+        advance(3000);
+        assertThat(check()).isEqualTo(CheckReason.READ_ONLY);
+        replica.isReadOnly = false;
+        advance(3000);
+
+        assertThat(check()).isEqualTo(CheckReason.THRESHOLD_AHEAD);
+        assertThat(countsInOneSecond()).isZero();
+    }
+
+    @Test
+    void pairOfWritableServersIsNotCounted() {
+        primary.replicatingFrom(replica);
+        start();
+
+        assertThat(check()).isEqualTo(CheckReason.PROBE_FAILED);
+        assertThat(freno.live.sessionCountProblem()).contains("several primaries");
+    }
+
+    @Test
+    void primaryWithTwoAddressesIsCountedOnce() {
+        var alias = new ScriptedServer(3);
+        alias.id = primary.id;
+        start(alias, replica);
+
+        assertThat(check()).isEqualTo(CheckReason.OK);
+        assertThat(alias.sessionCounts).isZero();
     }
 
     @Test

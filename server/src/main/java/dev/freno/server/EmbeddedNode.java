@@ -33,7 +33,7 @@ public final class EmbeddedNode implements AutoCloseable {
     private final ThrottlerComponents throttler;
     private final InProcessCheckApi checks;
 
-    private EmbeddedNode(EventPublisher events) {
+    private EmbeddedNode(EventPublisher events, boolean countsSessions) {
         FrenoServer.shortenDnsCaching();
         TimeSource moments = new FrenoServer.SystemTimeSource();
         Vertx vertx = FrenoServer.createVertx(1, moments, shutdown);
@@ -48,7 +48,7 @@ public final class EmbeddedNode implements AutoCloseable {
                         STANDBY,
                         store -> StoreListener.combine(List.of()),
                         null,
-                        /* countsSessions= */ false,
+                        countsSessions,
                         events,
                         moments),
                 shutdown);
@@ -64,7 +64,12 @@ public final class EmbeddedNode implements AutoCloseable {
      * @throws IllegalArgumentException naming the store that cannot be served, and why; nothing is left running
      */
     public static EmbeddedNode start(List<StoreConfig> stores, EventPublisher events) {
-        EmbeddedNode node = new EmbeddedNode(events);
+        return start(stores, events, /* countsSessions= */ false);
+    }
+
+    /** Starts an embedded node that may also count the sessions of the primaries, as a service does for a capacity. */
+    public static EmbeddedNode start(List<StoreConfig> stores, EventPublisher events, boolean countsSessions) {
+        EmbeddedNode node = new EmbeddedNode(events, countsSessions);
         try {
             node.throttler.running().start(stores);
             node.throttler.inventory().start();

@@ -1,5 +1,6 @@
 package dev.freno.cli.node;
 
+import dev.freno.core.check.SessionCount;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.MetricReading;
@@ -32,9 +33,10 @@ final class DatabaseConnectionCheck {
 
     private DatabaseConnectionCheck() {}
 
-    /** Prints each server whose probe fails, with the reason and a remedy. Returns true if all probes succeed. */
+    /** Prints each server whose probe fails, with the reason and a remedy. Returns true if all probes succeed, and each capacity works. */
     static boolean run(List<StoreConfig> stores, PrintWriter out) throws InterruptedException {
-        try (EmbeddedNode node = EmbeddedNode.start(stores, event -> {})) {
+        try (EmbeddedNode node = EmbeddedNode.start(
+                stores, event -> {}, stores.stream().anyMatch(DatabaseConnectionCheck::hasCapacity))) {
             long endNanos = System.nanoTime() + TIMEOUT.toNanos();
             int completePolls = 0;
             while (System.nanoTime() < endNanos && completePolls < SETTLING_POLLS) {
@@ -55,6 +57,7 @@ final class DatabaseConnectionCheck {
     /** Whether each server that is not ignored has returned a metric value. A server without one may only be slow. */
     private static boolean haveAllHostsReported(StoreConfig config, StoreReport store) {
         return store.inventory().hosts() > 0
+                && findCapacityProblem(config, store) == null
                 && store.hosts().stream().noneMatch(List::isEmpty)
                 && allReadings(store)
                         .filter(host -> !isIgnoredAndUnread(config, host))
@@ -80,6 +83,11 @@ final class DatabaseConnectionCheck {
                     + " server is the primary. Check that freno can reach the servers and log in to them, and that"
                     + " the store lists only one primary.");
         }
+        String uncounted = findCapacityProblem(config, store);
+        if (uncounted != null && errors.isEmpty()) {
+            errors.add(
+                    name + " has a capacity, but its primary's sessions cannot be counted, because " + uncounted + ".");
+        }
 
         errors.forEach(error -> out.println("error: " + error));
         if (errors.isEmpty()) {
@@ -87,6 +95,22 @@ final class DatabaseConnectionCheck {
         }
         store.replicaWarnings().forEach(warning -> out.println("warning: " + name + ": " + warning));
         return errors.isEmpty();
+    }
+
+    private static boolean hasCapacity(StoreConfig config) {
+        return config.spec().policy().turns().capacity() > 0;
+    }
+
+    /** Returns why the store's capacity lacks a count of sessions, with the remedy; null if it has one, or needs none. */
+    private static @Nullable String findCapacityProblem(StoreConfig config, StoreReport store) {
+        if (!hasCapacity(config)) {
+            return null;
+        }
+        return switch (store.state().sessions()) {
+            case SessionCount.Counted _ -> null;
+            case SessionCount.Failed(String problem) -> problem;
+            case SessionCount.Pending _ -> "a server has not answered within " + TIMEOUT.toSeconds() + " seconds";
+        };
     }
 
     private static Stream<HostReading> allReadings(StoreReport store) {

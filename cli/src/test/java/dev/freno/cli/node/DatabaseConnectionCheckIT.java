@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
@@ -116,6 +117,36 @@ class DatabaseConnectionCheckIT {
 
         assertThat(isFine).isFalse();
         assertThat(out.toString().lines()).hasSize(2).allMatch(line -> line.contains("access denied"));
+    }
+
+    /** Regression: the check passed, although a node refuses all plain checks of such a store. */
+    @Test
+    void capacityWithoutAKnownPrimaryIsAnErrorWithTheGrantAndTheKey() throws InterruptedException {
+        MariaDbCluster lab = SharedTestCluster.reset();
+        String stores = """
+                {"MySQL": {"User": "reader", "Password": "secret", "MetricQuery": "select 0", "Capacity": 8, "Clusters": {
+                  "shop": {"StaticHostsSettings": {"Hosts": ["%1$s"]}},
+                  "named": {"Primary": "%2$s", "StaticHostsSettings": {"Hosts": ["%1$s"]}},
+                  "unlimited": {"Capacity": 0, "StaticHostsSettings": {"Hosts": ["%1$s"]}}}}}""".formatted(lab.replica(0).address(), lab.primary().address());
+        StringWriter out = new StringWriter();
+        lab.primary().execute("create user reader@'%' identified by 'secret'");
+        try {
+            Eventually.eventually(
+                    "the account on the replica",
+                    () -> lab.replica(0).queryLong("select count(*) from mysql.user where user = 'reader'") == 1);
+            assertThat(DatabaseConnectionCheck.run(
+                            ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), new PrintWriter(out, true)))
+                    .isFalse();
+        } finally {
+            lab.primary().execute("drop user reader@'%'");
+        }
+
+        assertThat(out.toString().lines())
+                .contains("mysql/named: 1 server answers", "mysql/unlimited: 1 server answers")
+                .filteredOn(line -> line.startsWith("error: mysql/shop has a capacity"))
+                .singleElement()
+                .asString()
+                .contains("GRANT REPLICA MONITOR ON *.* TO 'reader'@'%'", "key Primary");
     }
 
     private static String checkHosts(DatabaseAccount account, DatabaseServer... hosts) throws InterruptedException {

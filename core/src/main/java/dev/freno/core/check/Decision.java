@@ -217,6 +217,12 @@ public final class Decision {
         return request.origin() == CheckOrigin.CLIENT && !request.isRead();
     }
 
+    /** A full primary is normal pacing, but a store whose sessions cannot be counted is reported as refusing writes. */
+    private static boolean isSubjectToCapacity(CheckRequest request, StoreState store) {
+        return isPlainWrite(request)
+                || (request.origin() == CheckOrigin.STORE_HEALTH && store.sessions() instanceof SessionCount.Failed);
+    }
+
     private static boolean isSubjectToForesight(CheckRequest request) {
         return isPlainWrite(request) || request.origin() == CheckOrigin.WORKER_UNDER_FORESIGHT;
     }
@@ -252,7 +258,7 @@ public final class Decision {
         CheckReason reason = refusedElsewhere ? CheckReason.SHARE_DOMAIN : decisive.reason();
         MetricCheckResult lag = findings.size() == 1 ? decisive : findLagMetricResult(findings, metrics, decisive);
         CheckVerdict.MetricsVerdict measured = new CheckVerdict.MetricsVerdict(reason, decisive, lag, findings, null);
-        MetricCheckResult lackOfRoom = reason == CheckReason.OK && isPlainWrite(request)
+        MetricCheckResult lackOfRoom = reason == CheckReason.OK && isSubjectToCapacity(request, store)
                 ? store.findCapacityRefusal(request.lowPriority(), inputs.now().nanos())
                 : null;
         if (lackOfRoom != null) {

@@ -170,10 +170,20 @@ public sealed interface Event {
     record StoreRefusesWrites(
             StoreKey store,
             MetricCheckResult cause,
-            @Nullable String unit) implements StoreEvent {
+            @Nullable String unit,
+            @Nullable String sessionCountProblem) implements StoreEvent {
+        /** Creates the event of a refusal by a metric. */
+        public StoreRefusesWrites(StoreKey store, MetricCheckResult cause, @Nullable String unit) {
+            this(store, cause, unit, null);
+        }
+
         @Override
         public String text() {
-            return store + " refuses writes: " + EventText.describeRefusalCause(cause, unit);
+            return store + " refuses writes: "
+                    + (cause.isAboutCapacity()
+                            ? "it has a capacity, but its primary's sessions cannot be counted, because "
+                                    + sessionCountProblem
+                            : EventText.describeRefusalCause(cause, unit));
         }
 
         @Override

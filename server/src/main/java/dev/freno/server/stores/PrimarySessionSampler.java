@@ -46,18 +46,10 @@ final class PrimarySessionSampler {
 
     private static final long NOT_COUNTED = -1;
 
-    private static final String SEVERAL_PRIMARIES =
-            "the store has several primaries, and a capacity needs a single one. If that is intended, as with Galera,"
-                    + " remove the capacity, and give the metric busy a threshold";
-    private static final String NO_PRIMARY =
-            "freno has not found the primary. Its account must be able to read the replication status of the store's"
-                    + " hosts, and to log in to the primary";
-    private static final String NO_CONNECTION =
-            "freno has no connection to the primary. Check that the primary is running, and accepts freno's login";
-
     private final LiveStore live;
     private final ProbedServers servers;
     private final ProbeIntervals intervals;
+    private final MissingPrimaryAdvice missingPrimary;
     private final int capacity;
     private final boolean isEnabled;
     /** Whether the usual sessions limit the turns. A follower then counts, too, because it may be elected during a stall. */
@@ -82,6 +74,7 @@ final class PrimarySessionSampler {
         this.live = live;
         this.servers = servers;
         this.intervals = intervals;
+        this.missingPrimary = new MissingPrimaryAdvice(spec, live, servers);
         this.capacity = spec.policy().turns().capacity();
         this.hidesWaitsForCores = spec.key().type().equals("mysql");
         this.isEnabled = isService && (capacity > 0 || spec.metrics().stream().anyMatch(MetricSpec::isTimeLagMetric));
@@ -112,13 +105,10 @@ final class PrimarySessionSampler {
 
     /** Follows the requests of jobs, and changes of the primary. */
     void runTimer(long nowNanos) {
-        if (!isCounting()) {
-            discardCount(null);
-            return;
-        }
-        ProbedServer primary = servers.findOnlyPrimary();
+        ProbedServer primary = isCounting() ? servers.findOnlyPrimary() : null;
         if (primary == null || primary.connectionFailure() != null) {
-            discardCount(capacity == 0 ? null : explainMissingPrimary(primary));
+            // A dormant store reports the problem, too, because its next check would be refused.
+            discardCount(isEnabled && capacity > 0 && intervals.isLeader() ? missingPrimary.findProblem() : null);
             return;
         }
         if (live.takeDemandForSessionCounts()) {
@@ -130,19 +120,6 @@ final class PrimarySessionSampler {
         if (followPrimary(primary) || (isFrequent && !wasFrequent)) {
             primary.loop.wakeAt(nowNanos);
         }
-    }
-
-    /** Returns null while the first probes may still find the primary. */
-    private @Nullable String explainMissingPrimary(@Nullable ProbedServer primary) {
-        if (primary != null) {
-            return NO_CONNECTION;
-        }
-        if (servers.roles().primaries().size() > 1) {
-            return SEVERAL_PRIMARIES;
-        }
-        boolean isSearching = !live.hasAllReadings()
-                || servers.probedServers().values().stream().anyMatch(ProbedServer::isUnprobed);
-        return isSearching ? null : NO_PRIMARY;
     }
 
     /** Withdraws the count from checks, and makes the next one due as soon as it is possible. */

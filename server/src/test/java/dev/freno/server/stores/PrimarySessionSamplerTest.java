@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckRequest.CheckOrigin;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.TurnSettings;
+import dev.freno.server.events.Event;
 import dev.freno.server.stores.check.CheckOptions;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.StoreRegistry;
@@ -229,6 +231,53 @@ class PrimarySessionSamplerTest {
         assertThat(freno.live.sessionCountProblem()).isNull();
     }
 
+    /** Regression: all checks failed, but the status was "accepts writes", and the log had no warning. */
+    @Test
+    void storeWhoseCapacityCannotWorkIsReportedOnceAsRefusingWrites() {
+        setup.sleeps = true;
+        primary.replicatingFrom(replica);
+        start();
+        assertThat(check()).isEqualTo(CheckReason.PROBE_FAILED);
+        advance(65_000);
+        assertThat(freno.live.isDormant()).isTrue();
+        assertThat(freno.live.sessionCountProblem()).isNotNull();
+        assertThat(check()).isEqualTo(CheckReason.PROBE_FAILED);
+
+        assertThat(Checker.evaluateStore(freno.live.state(), freno.currentMoment())
+                        .reason())
+                .isEqualTo(CheckReason.PROBE_FAILED);
+        assertThat(freno.events)
+                .filteredOn(Event.StoreRefusesWrites.class::isInstance)
+                .extracting(Event::text)
+                .singleElement()
+                .asString()
+                .contains("sessions cannot be counted", "set read_only on the passive server", "key Primary");
+
+        replica.isReadOnly = true;
+        advance(3000);
+        assertThat(check()).isEqualTo(CheckReason.OK);
+        assertThat(freno.events)
+                .filteredOn(Event.StoreAllowsWrites.class::isInstance)
+                .hasSize(1);
+    }
+
+    @Test
+    void capacityThatCannotWorkIsAlsoReportedIfTheRefusalBeganWithAnotherCause() {
+        setup.lag = ServerSettings.LagMethod.OF_THE_SERVER;
+        primary.sessions = new ProbeResult.UncountedSessions("permission denied");
+        replica.hasNoNumber = ProbeFailureKind.TIMEOUT;
+        primary.hasNoNumber = ProbeFailureKind.TIMEOUT;
+        start();
+        replica.hasNoNumber = null;
+        primary.hasNoNumber = null;
+        advance(10_000);
+
+        assertThat(freno.events)
+                .filteredOn(Event.StoreRefusesWrites.class::isInstance)
+                .extracting(event -> event.text().contains("permission denied"))
+                .containsExactly(false, true);
+    }
+
     @Test
     void dormantStoreAndNewLeaderDecideByANewCount() {
         setup.sleeps = true;
@@ -330,6 +379,7 @@ class PrimarySessionSamplerTest {
         start();
         assertThat(check()).isEqualTo(CheckReason.OK);
         assertThat(replica.sessionCounts).isZero();
+        assertThat(freno.events).noneMatch(Event.StoreRefusesWrites.class::isInstance);
 
         primary.isReadOnly = true;
         advance(3000);
@@ -355,6 +405,7 @@ class PrimarySessionSamplerTest {
         var alias = new ScriptedServer(3);
         alias.id = primary.id;
         start(alias, replica);
+        alias.sessionCounts = 0;
 
         assertThat(check()).isEqualTo(CheckReason.OK);
         assertThat(alias.sessionCounts).isZero();

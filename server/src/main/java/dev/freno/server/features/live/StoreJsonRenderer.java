@@ -85,7 +85,10 @@ public final class StoreJsonRenderer {
         boolean dormant = report.dormant();
         CheckVerdict.MetricsVerdict verdict = report.withLastKnownValues(now).verdict(now);
         CheckVerdict.RequiredStoreVerdict blocker = verdict.blockingRequiredStore();
-        MetricCheckResult decisive = VerdictFormatter.mostRelevantMetricResult(verdict);
+        MetricCheckResult relevant = VerdictFormatter.mostRelevantMetricResult(verdict);
+        // The count of sessions has no hosts to show, so the lag's hosts and threshold are shown in its place.
+        boolean isUncounted = relevant.isAboutCapacity();
+        MetricCheckResult decisive = isUncounted ? verdict.lag() : relevant;
         // Look up the metric that decides the store's checks by name rather than by object identity. A result such as
         // "the primary is read-only" may not be in the list of per-metric results.
         int index = verdict.findings().stream()
@@ -94,23 +97,25 @@ public final class StoreJsonRenderer {
                 .indexOf(decisive.metric());
         MetricSpec metric = state.spec().metrics().get(index);
         String name = state.spec().key().toString();
-        Double value = decisive.reason().hasMeasuredValue() ? Double.valueOf(decisive.value()) : null;
+        Double value = relevant.reason().hasMeasuredValue() ? Double.valueOf(decisive.value()) : null;
         boolean isRefusedElsewhere = blocker == null && verdict.reason() == CheckReason.SHARE_DOMAIN;
-        String worst = decisive.host() == null || blocker != null || isRefusedElsewhere
+        String worst = relevant.host() == null || blocker != null || isRefusedElsewhere
                 ? null
-                : decisive.host().toString();
-        String failure = decisive.failure() != null
-                ? describeFailure(decisive.failure())
-                : decisive.reason() == CheckReason.READ_ONLY
-                        ? "is read-only"
-                        : blocker != null
-                                ? "it requires " + blocker.store().name() + ", which refuses writes"
-                                : isRefusedElsewhere
-                                        ? "another group of the share domain reports it as unhealthy"
-                                        : worst == null
-                                                ? explainMissingHosts(report.inventory(), verdict.reason())
-                                                : null;
-        KnownProblem cause = verdict.isAllowed() ? null : report.causeOf(decisive);
+                : relevant.host().toString();
+        String failure = isUncounted
+                ? "it has a capacity, but its primary's sessions cannot be counted"
+                : decisive.failure() != null
+                        ? describeFailure(decisive.failure())
+                        : decisive.reason() == CheckReason.READ_ONLY
+                                ? "is read-only"
+                                : blocker != null
+                                        ? "it requires " + blocker.store().name() + ", which refuses writes"
+                                        : isRefusedElsewhere
+                                                ? "another group of the share domain reports it as unhealthy"
+                                                : worst == null
+                                                        ? explainMissingHosts(report.inventory(), verdict.reason())
+                                                        : null;
+        KnownProblem cause = verdict.isAllowed() ? null : report.causeOf(relevant);
         // Neither Foresight nor TurnApps would help a replica that jobs are not paced for.
         String advice = report.unpacedReplicasWarning() == null ? activity.advice() : null;
         String hint = cause == null
@@ -195,7 +200,7 @@ public final class StoreJsonRenderer {
                     metric.unit(),
                     verdict.reason().toString(),
                     blocker == null
-                            ? VerdictFormatter.messageFor(verdict.reason(), decisive)
+                            ? VerdictFormatter.messageFor(verdict.reason(), relevant)
                             : VerdictFormatter.message(verdict),
                     since,
                     worst,

@@ -4,11 +4,11 @@ import dev.freno.server.net.ServerVersion;
 import java.util.List;
 
 /**
- * The {@code GRANT} statements that discovery suggests for a MySQL or MariaDB account.
+ * The {@code GRANT} statements that freno suggests for a MySQL or MariaDB account.
  *
  * @param currentUser the result of {@code CURRENT_USER()}, such as {@code freno@%}
  */
-record MySqlGrants(ServerVersion version, String currentUser) {
+public record MySqlGrants(ServerVersion version, String currentUser) {
     String toListReplicas() {
         return grant((hasSplitPrivileges() ? "REPLICATION MASTER ADMIN" : "REPLICATION SLAVE") + ", "
                 + statusPrivilege() + ", PROCESS");
@@ -19,7 +19,8 @@ record MySqlGrants(ServerVersion version, String currentUser) {
         return hasSplitPrivileges() ? "set some replication variables" : "read the binary log";
     }
 
-    String toReadStatus() {
+    /** Returns the statement that lets the account read a server's replication status. */
+    public String toReadStatus() {
         return grant(statusPrivilege());
     }
 

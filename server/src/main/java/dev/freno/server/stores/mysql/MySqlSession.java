@@ -2,12 +2,14 @@ package dev.freno.server.stores.mysql;
 
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.MySqlAccountState;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ReconnectPolicy;
+import dev.freno.server.sources.replication.MySqlGrants;
 import dev.freno.server.stores.probe.AuroraReaders;
 import dev.freno.server.stores.probe.ProbeResult;
 import dev.freno.server.stores.probe.ServerException;
@@ -50,6 +52,8 @@ final class MySqlSession extends SqlSession {
     private final AtomicLong reconnectDelayNanos;
     private long deniedSinceNanos = NEVER;
     private @Nullable MySqlAccountState accountWhenDenied;
+    /** The result of {@code CURRENT_USER()}; null until an advice needs it. */
+    private @Nullable String account;
 
     /**
      * The state that a session shares with earlier connections and with the store's other servers.
@@ -109,7 +113,26 @@ final class MySqlSession extends SqlSession {
         ServerStatus state = runQuery(
                 () -> dialect.runWithDialectFallback(replication::readStatus),
                 failure -> failure.toErrorServerStatus(dialect.serverId()));
-        return state.withHostName(dialect.hostAndPort());
+        return addGrantAdvice(state).withHostName(dialect.hostAndPort());
+    }
+
+    /** Adds the {@code GRANT} to error 1227, "Access denied; you need (at least one of) the ... privilege(s)". */
+    private ServerStatus addGrantAdvice(ServerStatus state) throws ServerException {
+        ReadingExplanation error = state.note();
+        if (state.refusal() != ProbeFailureKind.AUTH
+                || error == null
+                || !error.text().contains("privilege(s)")) {
+            return state;
+        }
+        if (account == null) {
+            account = runQuery(() -> connection.queryValue("select current_user()"), _ -> "");
+        }
+        if (!account.contains("@")) {
+            return state;
+        }
+        String grant = new MySqlGrants(connection.version(), account).toReadStatus();
+        return ServerStatus.ofError(
+                state.id(), ProbeFailureKind.AUTH, error.withPrefixAndSuffix("", ". Run on the primary: " + grant));
     }
 
     @Override

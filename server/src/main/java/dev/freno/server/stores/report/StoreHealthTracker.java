@@ -120,7 +120,8 @@ public final class StoreHealthTracker {
         expiresAtNanos = now.nanos() < unprovenNanos ? unprovenNanos : Long.MAX_VALUE;
         CheckVerdict.MetricsVerdict verdict = evaluateStore(now);
         if (!isAwaited) {
-            refusals.recordCheckResult(config.spec(), verdict.decisive(), isLeader, now.nanos());
+            refusals.recordCheckResult(
+                    config.spec(), verdict.decisive(), live.sessionCountProblem(), isLeader, now.nanos());
             live.setWriteRefusalPeriod(refusals.refusalPeriod());
         }
         listener.onMetricResults(dropStaleResultsOfIdleStore(verdict.findings()));

@@ -7,6 +7,7 @@ import dev.freno.server.events.Event;
 import dev.freno.server.events.EventPublisher;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks since when a store has refused writes, and publishes an event at the start and at the end of each refusal. The
@@ -25,6 +26,12 @@ final class WriteRefusalTracker {
      */
     static final Duration FIRST_READINGS_GRACE = Duration.ofSeconds(10);
 
+    /**
+     * If a refusal began with another cause, such as a slow first probe, and then continues for this long because the
+     * primary's sessions cannot be counted, a second event has that cause and its remedy.
+     */
+    private static final Duration LASTING_UNCOUNTED = Duration.ofSeconds(2);
+
     private static final long NEVER = WriteRefusalPeriod.NEVER;
 
     private final EventPublisher events;
@@ -35,6 +42,10 @@ final class WriteRefusalTracker {
     private long publishedSinceNanos = NEVER;
     /** When to publish a "store refuses" event if the store's first probe results have not arrived by then. */
     private long firstReadingsDeadlineNanos = NEVER;
+    /** Since when the store has refused writes only because its primary's sessions cannot be counted. */
+    private long uncountedSinceNanos = NEVER;
+    /** Whether the latest "store refuses" event had that cause. */
+    private boolean hasPublishedUncounted;
 
     WriteRefusalTracker(EventPublisher events) {
         this.events = events;
@@ -48,18 +59,31 @@ final class WriteRefusalTracker {
      * Records whether the store refuses writes now, and publishes an event if a refusal has begun or ended.
      *
      * @param decisive the finding that decides a check of the store now
+     * @param sessionCountProblem why the primary's sessions cannot be counted; null if they can
      * @param publishes whether this node publishes the start of a refusal, which only the leader does
      */
-    void recordCheckResult(StoreSpec store, MetricCheckResult decisive, boolean publishes, long nowNanos) {
+    void recordCheckResult(
+            StoreSpec store,
+            MetricCheckResult decisive,
+            @Nullable String sessionCountProblem,
+            boolean publishes,
+            long nowNanos) {
         if (decisive.reason() != CheckReason.OK) {
             recordRefusal(decisive.reason() == CheckReason.NOT_COLLECTED_YET, publishes, nowNanos);
-            if (publishes && publishedSinceNanos == NEVER && firstReadingsDeadlineNanos == NEVER) {
-                publishedSinceNanos = refusal.sinceNanos();
-                events.publish(new Event.StoreRefusesWrites(store.key(), decisive, store.unit(decisive.metric())));
+            uncountedSinceNanos = decisive.isAboutCapacity() ? Math.min(uncountedSinceNanos, nowNanos) : NEVER;
+            boolean isFirstEvent = publishedSinceNanos == NEVER && firstReadingsDeadlineNanos == NEVER;
+            boolean hasNewCause =
+                    !hasPublishedUncounted && uncountedSinceNanos <= nowNanos - LASTING_UNCOUNTED.toNanos();
+            if (publishes && (isFirstEvent || hasNewCause)) {
+                publishedSinceNanos = Math.min(publishedSinceNanos, refusal.sinceNanos());
+                hasPublishedUncounted = decisive.isAboutCapacity();
+                events.publish(new Event.StoreRefusesWrites(
+                        store.key(), decisive, store.unit(decisive.metric()), sessionCountProblem));
             }
             return;
         }
         firstReadingsDeadlineNanos = NEVER;
+        uncountedSinceNanos = NEVER;
         if (publishedSinceNanos == NEVER) {
             refusal = WriteRefusalPeriod.NONE;
             return;

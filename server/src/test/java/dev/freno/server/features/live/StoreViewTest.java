@@ -70,6 +70,29 @@ class StoreViewTest {
                 .contains("each is skipped");
     }
 
+    /** Regression: the store was shown as accepting writes, although all its checks failed. */
+    @Test
+    void storeViewReportsACapacityWhoseSessionsCannotBeCounted() {
+        var policy =
+                new StoreSpec.CheckPolicy(List.of(), null, false, new TurnSettings(TurnSettings.Mode.ON, Set.of(), 8));
+        LiveStore store = new LiveStore(new StoreSpec(
+                new StoreKey("mysql", "main"),
+                List.of(new MetricSpec("lag", 1, 1_000_000)),
+                HostIgnoreRules.NONE,
+                0,
+                policy));
+        store.setHosts(List.of(HOST), NOW);
+        store.recordReading(HOST, 0, MetricReading.ofMeasurement(0, 0), NOW);
+        store.setSessionCountProblem("freno has not found the primary");
+
+        JsonFields shown = shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)));
+
+        assertThat(shown.getString("Reason")).isEqualTo("PROBE_FAILED");
+        assertThat(shown.getString("Failure")).contains("sessions cannot be counted");
+        assertThat(shown.hasField("Host")).isFalse();
+        assertThat(shown.getNumber("Threshold")).isEqualTo(1);
+    }
+
     private static OpenApiDocument api() {
         try (InputStream file = StoreJsonRenderer.class.getResourceAsStream("/dev/freno/site/pages/openapi.json")) {
             return new OpenApiDocument(new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8));

@@ -31,7 +31,8 @@ class WriteRefusalTrackerTest {
     }
 
     private void observe(MetricCheckResult finding, long millis) {
-        watch.recordCheckResult(SPEC, finding, true, Duration.ofMillis(millis).toNanos());
+        watch.recordCheckResult(
+                SPEC, finding, null, true, Duration.ofMillis(millis).toNanos());
     }
 
     @Test

@@ -181,7 +181,7 @@ public final class ConfigCommand extends CommandGroup {
             description = {
                 "Find all mistakes in a configuration.",
                 "If it was written for the original freno, this also lists the keys that have another meaning here.",
-                "Exit code 0: no mistake was found; 1: there is one, a store or a TLS setting is ignored,"
+                "Exit code 0: no mistake was found; 1: there is one, a store, a limit or a TLS setting is ignored,"
                         + " or a file cannot be read."
             })
     int check(
@@ -215,7 +215,7 @@ public final class ConfigCommand extends CommandGroup {
         }
         int ignored = result.ignoredSettings().size();
         if (ignored > 0) {
-            out().println("error: a node would start, but would ignore a store or a TLS setting: see the "
+            out().println("error: a node would start, but would ignore a store, a limit or a TLS setting: see the "
                     + (ignored == 1 ? "warning" : "warnings") + " above");
             return EXIT_FAILED;
         }

@@ -435,6 +435,10 @@ public final class ConfigKeys {
                     place,
                     UNKNOWN + ", so the stores in it are ignored. A store belongs in Stores.MySQL.Clusters.NAME or"
                             + " Stores.PostgreSQL.Clusters.NAME. To set a key aside, begin its name with _");
+        } else if (keysMarkedInDocumentation("guards").stream().anyMatch(key::equalsIgnoreCase)) {
+            context.reportIgnoredSetting(
+                    place,
+                    "has no effect here: it belongs in Stores.MySQL.Clusters.NAME or Stores.PostgreSQL.Clusters.NAME");
         } else if ((TLS_KEY.matcher(member.name()).matches() && !member.isEmpty())
                 || INSIDE_TLS.matcher(place.path()).matches()) {
             context.reportIgnoredSetting(

@@ -4,7 +4,7 @@ package dev.freno.server.config;
  * An error or a warning about the configuration. Never contains a password.
  *
  * @param text what is wrong, quoting the offending text; one line of bounded length
- * @param isIgnoredSetting whether this warning reports a store or a TLS setting that has no effect. A node starts with
+ * @param isIgnoredSetting whether this warning reports a store, a limit or a TLS setting that has no effect. A node starts with
  *     such a configuration, because earlier versions did, but {@code freno config check} does not call it fine
  */
 public record ConfigProblem(ConfigLocation place, String text, boolean isIgnoredSetting) {

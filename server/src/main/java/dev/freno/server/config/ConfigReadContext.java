@@ -69,7 +69,7 @@ final class ConfigReadContext {
         }
     }
 
-    /** Records a warning that a configured store or TLS setting has no effect. See {@link ConfigProblem#isIgnoredSetting}. */
+    /** Records a warning that a configured store, limit or TLS setting has no effect. See {@link ConfigProblem#isIgnoredSetting}. */
     void reportIgnoredSetting(ConfigLocation place, String text) {
         ConfigProblem warning = sanitize(place, text);
         warnings.add(new ConfigProblem(warning.place(), warning.text(), true));

@@ -83,6 +83,19 @@ class OtherSpellingsTest {
         assertThat(result.ignoredSettings()).isNotEmpty();
     }
 
+    /** Regression: the warning was "unknown key", and the file was reported as fine. */
+    @ParameterizedTest
+    @ValueSource(strings = {"\"Capacity\": 8", "\"Stores\": {\"capacity\": 8}", "\"Foresight\": true"})
+    void limitOutsideOfAClusterLoadsButIsReportedWithItsRightPlace(String keys) {
+        ConfigResult result =
+                fixture.load("{\"RaftDataDir\": \"/var/lib/freno\", \"RaftBind\": \"h:1\", " + keys + "}");
+        assertThat(fixture.problemMessages(result)).isEmpty();
+        assertThat(result.ignoredSettings())
+                .singleElement()
+                .asString()
+                .contains("it belongs in Stores.MySQL.Clusters.NAME");
+    }
+
     @Test
     void warningHasNoPeriodAfterASuggestionsQuestionMark() {
         ConfigResult result = fixture.load(stores("\"MariaDB\": {\"ThrottelThreshold\": 1, " + ONE_CLUSTER + "}"));

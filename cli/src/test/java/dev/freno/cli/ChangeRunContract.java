@@ -346,7 +346,7 @@ abstract class ChangeRunContract {
         SessionCounter counter = isPostgres ? SessionCounter.POSTGRESQL : SessionCounter.MYSQL;
         try (Connection sampler = databases.connect("job");
                 AutoCloseable _ = keepSessionsAsleep()) {
-            SessionCounter.ValueQuery query = sql -> Sql.queryLastColumn(sampler, sql);
+            SessionCounter.RowQuery query = sql -> Sql.queryRows(sampler, sql);
             awaitNoRecentRequests(counter, query);
             assertThat(counter.countWaiting(query)).isEqualTo(42);
         }
@@ -356,7 +356,7 @@ abstract class ChangeRunContract {
      * The server can still list the test's previous query for a moment after its answer. The wait must stay below 30 seconds,
      * after which no statement counts as recent.
      */
-    private static void awaitNoRecentRequests(SessionCounter counter, SessionCounter.ValueQuery query) {
+    private static void awaitNoRecentRequests(SessionCounter counter, SessionCounter.RowQuery query) {
         Eventually.eventually(
                 Duration.ofSeconds(10),
                 () -> assertThat(counter.countRecentRequests(query)).isZero());
@@ -369,7 +369,7 @@ abstract class ChangeRunContract {
         SessionCounter counter = isPostgres ? SessionCounter.POSTGRESQL : SessionCounter.MYSQL;
         try (Connection worker = databases.connect("plain");
                 Connection sampler = databases.connect("job")) {
-            SessionCounter.ValueQuery query = sql -> Sql.queryLastColumn(sampler, sql);
+            SessionCounter.RowQuery query = sql -> Sql.queryRows(sampler, sql);
             String takeRow = "select id from orders where id = 1 for update";
             TwinDatabases.execute(worker, List.of("begin"));
             Eventually.eventually(Eventually.DEFAULT_TIMEOUT, () -> {
@@ -436,11 +436,11 @@ abstract class ChangeRunContract {
                 // MySQL's event scheduler counts as a running thread, and at times so does another background thread.
                 Eventually.eventually(
                         Eventually.DEFAULT_TIMEOUT,
-                        () -> assertThat(counter.countActiveOfApplication(sql -> Sql.queryLastColumn(sampler, sql)))
+                        () -> assertThat(counter.countActiveOfApplication(sql -> Sql.queryRows(sampler, sql)))
                                 .isBetween(42, 43));
-                assertThat(counter.countWaiting(sql -> Sql.queryLastColumn(sampler, sql)))
+                assertThat(counter.countWaiting(sql -> Sql.queryRows(sampler, sql)))
                         .isEqualTo(42);
-                awaitNoRecentRequests(counter, sql -> Sql.queryLastColumn(sampler, sql));
+                awaitNoRecentRequests(counter, sql -> Sql.queryRows(sampler, sql));
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.freno.change.session;
 
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.sql.MySqlSessionList;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.SqlFailure;
@@ -11,8 +12,10 @@ import dev.freno.change.table.TableKey;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,13 +41,12 @@ public final class LockHolders {
     private static final String PREPARED_TRANSACTION =
             "SELECT quote_literal(gid) FROM pg_prepared_xacts WHERE transaction::text = ?";
 
-    /** Needs the privilege {@code PROCESS}. A session that uses the job's database is the most likely holder. */
-    private static final String MYSQL_SESSIONS = """
-            SELECT p.id, p.user AS account, IF(p.command = 'Sleep', 'idle in transaction', 'active') AS state,
+    /** Needs the privilege {@code PROCESS}. */
+    private static final String MYSQL_TRANSACTIONS = """
+            SELECT trx_mysql_thread_id AS id, DATABASE() AS job_db,
               TIMESTAMPDIFF(SECOND, trx_started, CONVERT_TZ(NOW(), @@time_zone, 'SYSTEM')) AS seconds
-            FROM information_schema.innodb_trx JOIN information_schema.processlist p ON p.id = trx_mysql_thread_id
-            WHERE p.id <> CONNECTION_ID() AND trx_lock_structs > 0
-            ORDER BY p.db <=> DATABASE() DESC, trx_started LIMIT 1""";
+            FROM information_schema.innodb_trx WHERE trx_mysql_thread_id <> CONNECTION_ID() AND trx_lock_structs > 0
+            ORDER BY trx_started""";
 
     private LockHolders() {}
 
@@ -61,14 +63,29 @@ public final class LockHolders {
 
     private static String describeOnMySql(TransactionRunner transactions) {
         try {
-            return transactions.runReadOnly(
-                    TransactionPurpose.CHANGE, connection -> describeFirst(Sql.queryRows(connection, MYSQL_SESSIONS)));
+            return transactions.runReadOnly(TransactionPurpose.CHANGE, LockHolders::describeMySqlHolder);
         } catch (SQLException hidden) {
             transactions.rollBackOrDisconnect();
             return SqlFailure.of(hidden).kind() == SqlFailure.Kind.FINAL
+                            && !MySqlSessionList.isCausedByStatementText(hidden)
                     ? "Without the privilege PROCESS, the account cannot see which session holds the lock."
                     : "";
         }
+    }
+
+    /** A session that uses the job's database is the most likely holder. */
+    private static String describeMySqlHolder(Connection connection) throws SQLException {
+        List<Map<String, String>> candidates = MySqlSessionList.joinSessions(
+                Sql.queryRows(connection, MYSQL_TRANSACTIONS),
+                MySqlSessionList.readSessions(sql -> Sql.queryRows(connection, sql)));
+        return describeFirst(candidates.stream()
+                .sorted(Comparator.comparing(row -> !Objects.equals(row.get("db"), row.get("job_db"))))
+                .map(row -> Map.of(
+                        "id", row.getOrDefault("id", ""),
+                        "account", row.getOrDefault("user", ""),
+                        "state", "Sleep".equals(row.get("command")) ? "idle in transaction" : "active",
+                        "seconds", row.getOrDefault("seconds", "")))
+                .toList());
     }
 
     private static String describeOnPostgreSql(

@@ -1,5 +1,6 @@
 package dev.freno.change.session;
 
+import dev.freno.change.sql.MySqlSessionList;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlCall;
 import java.io.IOException;
@@ -131,9 +132,13 @@ final class MySqlSession extends DatabaseSession {
 
     @Override
     public boolean waitsForMigration(Connection side) throws SQLException {
-        String waiting = "SELECT id FROM information_schema.processlist WHERE id = ? AND state LIKE 'Waiting for%'";
-        return target != null
-                && !Sql.queryString(side, waiting, target.number()).isEmpty();
+        if (target == null) {
+            return false;
+        }
+        String id = Long.toString(target.number());
+        return MySqlSessionList.readSessions(sql -> Sql.queryRows(side, sql)).stream()
+                .anyMatch(row -> id.equals(row.get("id"))
+                        && row.getOrDefault("state", "").startsWith("Waiting for"));
     }
 
     @Override

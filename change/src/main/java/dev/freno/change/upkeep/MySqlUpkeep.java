@@ -1,16 +1,20 @@
 package dev.freno.change.upkeep;
 
+import dev.freno.change.sql.MySqlSessionList;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** MySQL and MariaDB, where InnoDB's purge removes dead rows by itself. */
 public final class MySqlUpkeep implements Upkeep {
-    /** Needs the privilege PROCESS. Below REPEATABLE READ, only a running statement has a snapshot. */
-    private static final String OLDEST_SNAPSHOT = """
-            SELECT p.id AS id, CONCAT(p.user, '@', p.host) AS name, CONCAT(p.id, ' ', trx_started) AS snapshot,
+    /** Needs the privilege PROCESS. */
+    private static final String TRANSACTIONS = """
+            SELECT trx_mysql_thread_id AS id, trx_isolation_level, CONCAT(trx_mysql_thread_id, ' ', trx_started) AS snapshot,
               TIMESTAMPDIFF(SECOND, trx_started, CONVERT_TZ(SYSDATE(), @@time_zone, 'SYSTEM')) AS seconds
-            FROM information_schema.innodb_trx JOIN information_schema.processlist p ON p.id = trx_mysql_thread_id
-            WHERE p.id <> CONNECTION_ID() AND (trx_isolation_level NOT LIKE 'READ%' OR p.info IS NOT NULL AND p.time >= 60)
-            ORDER BY trx_started LIMIT 1""";
+            FROM information_schema.innodb_trx WHERE trx_mysql_thread_id <> CONNECTION_ID() ORDER BY trx_started""";
+
+    private static final int LONG_STATEMENT_SECONDS = 60;
 
     @Override
     public String removerOfDeadRows() {
@@ -24,6 +28,28 @@ public final class MySqlUpkeep implements Upkeep {
 
     @Override
     public Optional<Snapshot> findOldestSnapshot(JobQuery query) {
-        return query.rowsIfPossible(OLDEST_SNAPSHOT).map(Snapshot::fromRow).findFirst();
+        try {
+            List<Map<String, String>> transactions = query.rows(TRANSACTIONS);
+            if (transactions.isEmpty()) {
+                return Optional.empty();
+            }
+            return MySqlSessionList.joinSessions(transactions, MySqlSessionList.readSessions(query::rows)).stream()
+                    .filter(MySqlUpkeep::holdsSnapshot)
+                    .findFirst()
+                    .map(row -> Snapshot.fromRow(row, row.get("user") + "@" + row.get("host")));
+        } catch (SQLException unavailable) {
+            // The snapshot only serves a warning.
+            return Optional.empty();
+        }
+    }
+
+    /** Below REPEATABLE READ, only a running statement has a snapshot. */
+    private static boolean holdsSnapshot(Map<String, String> transaction) {
+        String time = transaction.getOrDefault("time", "");
+        boolean isInLongStatement = !transaction.getOrDefault("info", "").isEmpty()
+                && time.matches("\\d{1,9}")
+                && Integer.parseInt(time) >= LONG_STATEMENT_SECONDS;
+        return isInLongStatement
+                || !transaction.getOrDefault("trx_isolation_level", "").startsWith("READ");
     }
 }

@@ -17,11 +17,15 @@ public sealed interface Upkeep permits MySqlUpkeep, PostgreSqlUpkeep {
      */
     record Snapshot(String id, String sessionId, String sessionName, Duration age) {
         static Snapshot fromRow(Map<String, String> row) {
+            return fromRow(row, row.getOrDefault("name", ""));
+        }
+
+        static Snapshot fromRow(Map<String, String> row, String sessionName) {
             String seconds = row.getOrDefault("seconds", "");
             return new Snapshot(
                     row.getOrDefault("snapshot", ""),
                     row.getOrDefault("id", ""),
-                    row.getOrDefault("name", ""),
+                    sessionName,
                     Duration.ofSeconds(seconds.isEmpty() ? 0 : Long.parseLong(seconds)));
         }
     }

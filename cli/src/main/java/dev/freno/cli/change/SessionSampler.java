@@ -118,7 +118,7 @@ final class SessionSampler {
 
     private int countActiveSessions(Connection connection) throws SQLException {
         long startNanos = System.nanoTime();
-        int sessions = counter.countActiveOfApplication(sql -> Sql.queryLastColumn(connection, sql));
+        int sessions = counter.countActiveOfApplication(sql -> Sql.queryRows(connection, sql));
         long nanos = System.nanoTime() - startNanos;
         fastestSampleNanos = fastestSampleNanos == 0 ? nanos : Math.min(fastestSampleNanos, nanos);
         DatabaseSession own = DatabaseSession.of(connection);
@@ -155,7 +155,7 @@ final class SessionSampler {
         boolean matters = sessions > SpeedController.CONSTANT_CROWD || waitingSessions > 0;
         if (matters && System.nanoTime() - nextWaitingCountNanos >= 0) {
             nextWaitingCountNanos = System.nanoTime() + WAITING_INTERVAL_NANOS;
-            waitingSessions = Math.min(sessions, counter.countWaiting(sql -> Sql.queryLastColumn(connection, sql)));
+            waitingSessions = Math.min(sessions, counter.countWaiting(sql -> Sql.queryRows(connection, sql)));
             controller.recordWaitingSessions(waitingSessions);
         }
     }
@@ -167,7 +167,7 @@ final class SessionSampler {
     private void countRecentRequestsIfDue(Connection connection) throws SQLException {
         if (isRequestCountDue()) {
             nextRequestCountNanos = System.nanoTime() + WAITING_INTERVAL_NANOS;
-            controller.recordRecentRequests(counter.countRecentRequests(sql -> Sql.queryLastColumn(connection, sql)));
+            controller.recordRecentRequests(counter.countRecentRequests(sql -> Sql.queryRows(connection, sql)));
         }
     }
 }

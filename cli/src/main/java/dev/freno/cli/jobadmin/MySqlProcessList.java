@@ -1,6 +1,7 @@
 package dev.freno.cli.jobadmin;
 
 import dev.freno.change.checkpoint.JobRegistry;
+import dev.freno.change.sql.MySqlSessionList;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.server.net.MySqlSessionId;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The sessions of jobs in the process list of MySQL or MariaDB. */
 record MySqlProcessList(Connection connection) implements ProcessList {
@@ -27,12 +29,34 @@ record MySqlProcessList(Connection connection) implements ProcessList {
     @Override
     public List<JobSession> findJobSessions() throws SQLException, InterruptedException {
         Map<String, String> names = readProgramNames();
-        List<Map<String, String>> rows = new ArrayList<>(queryRows(SESSIONS));
+        List<Map<String, String>> rows = new ArrayList<>(readSessions(""));
         for (int sample = 1; sample < SAMPLES; sample++) {
             Thread.sleep(SAMPLE_INTERVAL);
-            rows.addAll(queryRows(SESSIONS + " AND info LIKE '/* freno %'"));
+            rows.addAll(readSessions(" AND info LIKE '/* freno %'"));
         }
         return JobSession.parseRows(rows, names);
+    }
+
+    /** Reads the table if possible, because {@code SHOW PROCESSLIST} has only 100 characters of a job's statement. */
+    private List<Map<String, String>> readSessions(String optionalFilter) throws SQLException {
+        try {
+            return queryRows(SESSIONS + optionalFilter);
+        } catch (SQLException failed) {
+            if (!MySqlSessionList.isCausedByStatementText(failed)) {
+                throw failed;
+            }
+        }
+        Map<String, String> own =
+                queryRows("SELECT CONNECTION_ID() AS id, DATABASE() AS db").getFirst();
+        return MySqlSessionList.readSessions(this::queryRows).stream()
+                .filter(row ->
+                        Objects.equals(row.get("db"), own.get("db")) && !Objects.equals(row.get("id"), own.get("id")))
+                .map(row -> Map.of(
+                        "number", row.getOrDefault("id", ""),
+                        "account", row.getOrDefault("user", ""),
+                        "host", row.getOrDefault("host", "").replaceFirst(":.*", ""),
+                        "query", row.getOrDefault("info", "")))
+                .toList();
     }
 
     private List<Map<String, String>> queryRows(String sql) throws SQLException {

@@ -215,7 +215,8 @@ public record Database(DatabaseUrl url) implements ServerLoginProvider {
             return "t".equals(Sql.queryString(connection, "SELECT pg_has_role('pg_read_all_stats', 'usage')"));
         }
         try {
-            return !Sql.queryString(connection, "SELECT COUNT(*) FROM information_schema.innodb_trx")
+            // Like each table of InnoDB in information_schema, this one needs PROCESS.
+            return !Sql.queryString(connection, "SELECT COUNT(*) FROM information_schema.innodb_cmp")
                     .isEmpty();
         } catch (SQLException denied) {
             return false;

@@ -9,10 +9,12 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,6 +45,31 @@ class JobStopperIT {
         }
     }
 
+    /** Regression: on MySQL 9.6, an emoji in any session's statement made the search for jobs fail. */
+    @Test
+    void jobIsEndedAlthoughTheTableOfSessionsFails() throws Exception {
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                Connection job = server.connect();
+                Connection operator = server.connect()) {
+            job.setCatalog("mysql");
+            operator.setCatalog("mysql");
+            var _ = threads.submit(() -> job.createStatement().execute(STATEMENT));
+            eventually("the job's statement", this::isJobRunning);
+            Connection failing = intercept(operator, sql -> {
+                if (sql.contains("information_schema.processlist")) {
+                    throw new SQLException("Cannot convert string from utf8mb4 to utf8mb3", "HY000", 3854);
+                }
+            });
+            try {
+                assertThat(new JobStopper(failing, List.of(), "abc123", "dba").stop(0))
+                        .contains("were ended");
+                eventually("the end of the job's session", () -> !isJobRunning());
+            } finally {
+                job.abort(Runnable::run);
+            }
+        }
+    }
+
     private boolean isJobRunning() {
         return server.queryLong("select count(*) from information_schema.processlist where info = '" + STATEMENT + "'")
                 > 0;
@@ -51,9 +78,22 @@ class JobStopperIT {
     /** Hides the job from all other searches, by running them in another schema. Each search begins with the sessions' names. */
     private static Connection showJobOnlyIn(int seeingSearch, Connection real) {
         AtomicInteger searches = new AtomicInteger();
-        InvocationHandler handler = (_, method, arguments) -> {
-            if (arguments != null && arguments[0] instanceof String sql && sql.contains("session_connect_attrs")) {
+        return intercept(real, sql -> {
+            if (sql.contains("session_connect_attrs")) {
                 real.setCatalog(searches.incrementAndGet() == seeingSearch ? "mysql" : "information_schema");
+            }
+        });
+    }
+
+    @FunctionalInterface
+    private interface StatementListener {
+        void beforeStatement(String sql) throws SQLException;
+    }
+
+    private static Connection intercept(Connection real, StatementListener listener) {
+        InvocationHandler handler = (_, method, arguments) -> {
+            if (arguments != null && arguments[0] instanceof String sql) {
+                listener.beforeStatement(sql);
             }
             try {
                 return method.invoke(real, arguments);

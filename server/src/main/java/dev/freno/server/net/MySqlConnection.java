@@ -2,14 +2,26 @@ package dev.freno.server.net;
 
 import java.net.InetAddress;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 public final class MySqlConnection extends SqlConnection {
+    /** The error of MySQL 9.6 for a table that would show a statement with an emoji or raw bytes. */
+    public static final int CANNOT_CONVERT_STRING = 3854;
+
+    private static final String NO_PROCESS_LIST =
+            "SHOW PROCESSLIST is incomplete, and information_schema.processlist fails:"
+                    + " set performance_schema_show_processlist = OFF";
+
     /**
      * Matches SLEEP() and BENCHMARK(). If the statement timeout interrupts one of these functions, the server returns a
      * normal result instead of an error.
@@ -25,13 +37,22 @@ public final class MySqlConnection extends SqlConnection {
     private static final int ATTEMPTS = 10;
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
+    /** Enough for the 100,000 sessions that {@code max_connections} allows. */
+    private static final int PROCESS_LIST_BYTES = 32 << 20;
+
+    /** The driver holds only this many rows of the process list at a time. */
+    private static final int PROCESS_LIST_FETCH_SIZE = 256;
+
+    private final TimeLimitedDatabaseSocket socket;
     private final ServerVersion version;
     private long limitNanos = Long.MAX_VALUE;
     private @Nullable MySqlSessionId sessionId;
+    private @Nullable String userName;
 
     public MySqlConnection(Connection driver, TimeLimitedDatabaseSocket socket, InetAddress address)
             throws SQLException {
         super(driver, socket, address);
+        this.socket = socket;
         this.version = ServerVersion.parse(driver.getMetaData().getDatabaseProductVersion());
     }
 
@@ -48,6 +69,51 @@ public final class MySqlConnection extends SqlConnection {
         } catch (SQLException | NumberFormatException unsupported) {
             return OptionalLong.empty();
         }
+    }
+
+    /** Returns the name under which the process list shows the sessions of this connection's account. */
+    public String readUserName() throws SQLException {
+        if (userName == null) {
+            userName = queryValue("select user()").replaceFirst("@[^@]*$", "");
+        }
+        return userName;
+    }
+
+    /** Returns the sessions of the process list that pass a filter. Fails instead of taking an empty list for an idle server. */
+    public List<ProcessListRow> readProcessList(Predicate<ProcessListRow> filter) throws SQLException {
+        List<ProcessListRow> sessions =
+                querySessions(ProcessListRow.QUERY, filter.or(ProcessListRow::readsProcessList));
+        if (sessions.stream().anyMatch(ProcessListRow::readsProcessList)) {
+            return sessions.stream().filter(filter).toList();
+        }
+        try {
+            return querySessions(ProcessListRow.FALLBACK_QUERY, filter);
+        } catch (SQLException failed) {
+            if (failed.getErrorCode() != CANNOT_CONVERT_STRING) {
+                throw failed;
+            }
+            throw new SQLException(NO_PROCESS_LIST, failed.getSQLState(), CANNOT_CONVERT_STRING, failed);
+        }
+    }
+
+    private List<ProcessListRow> querySessions(String sql, Predicate<ProcessListRow> filter) throws SQLException {
+        List<ProcessListRow> sessions = new ArrayList<>();
+        socket.allowExtraBytes(PROCESS_LIST_BYTES);
+        try (Statement statement = jdbcConnection().createStatement()) {
+            statement.setFetchSize(PROCESS_LIST_FETCH_SIZE);
+            ResultSet rows = statement.executeQuery(sql);
+            while (rows.next()) {
+                ProcessListRow session = ProcessListRow.of(rows::getString);
+                if (filter.test(session)) {
+                    sessions.add(session);
+                }
+            }
+        } catch (SQLException error) {
+            throw closeAfterIdleTimeout(error);
+        } finally {
+            socket.allowExtraBytes(0);
+        }
+        return sessions;
     }
 
     /** Reads the id by which a later connection can kill this session. A session whose query is rejected is never killed. */
@@ -73,16 +139,20 @@ public final class MySqlConnection extends SqlConnection {
         try {
             answer = super.executeWithoutBackoff(sql, maxRows);
         } catch (SQLException error) {
-            if (error.getErrorCode() == IDLE_TIMEOUT_CODE) {
-                // The driver leaves the connection open, so callers would see a rejected query, and not reconnect.
-                close();
-            }
-            throw error;
+            throw closeAfterIdleTimeout(error);
         }
         if (nowNanos() - beganNanos >= limitNanos && HIDES_TIMEOUT.matcher(sql).find()) {
             throw new SQLException("stopped", null, STATEMENT_TIMEOUT_CODE);
         }
         return answer;
+    }
+
+    /** The driver leaves a timed-out connection open, so callers would see a rejected query, and not reconnect. */
+    private SQLException closeAfterIdleTimeout(SQLException error) {
+        if (error.getErrorCode() == IDLE_TIMEOUT_CODE) {
+            close();
+        }
+        return error;
     }
 
     /**
@@ -95,11 +165,11 @@ public final class MySqlConnection extends SqlConnection {
         if (session == null || !session.isValidOn(jdbcConnection(), this::nowNanos)) {
             return true;
         }
-        long id = session.number();
-        String findSession =
-                "select id from information_schema.processlist where user() like concat(user, '@%') and id = " + id;
+        String id = Long.toString(session.number());
+        String user = readUserName();
         for (int i = 0; i < ATTEMPTS; i++) {
-            if (executeWithoutBackoff(findSession, 1).rowCount() == 0) {
+            if (readProcessList(row -> row.id().equals(id) && row.user().equals(user))
+                    .isEmpty()) {
                 return true;
             }
             try {

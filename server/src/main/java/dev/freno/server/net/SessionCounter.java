@@ -1,6 +1,11 @@
 package dev.freno.server.net;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Counts a primary's active sessions for the pace of {@code freno change}. The queries need no
@@ -44,17 +49,17 @@ public enum SessionCounter {
         }
 
         @Override
-        public int countActiveOfApplication(ValueQuery query) throws SQLException {
+        public int countActiveOfApplication(RowQuery query) throws SQLException {
             return Integer.parseInt(query.readValue(ACTIVE_SESSIONS + NOT_OF_FRENO));
         }
 
         @Override
-        public int countWaiting(ValueQuery query) throws SQLException {
+        public int countWaiting(RowQuery query) throws SQLException {
             return Integer.parseInt(query.readValue(ACTIVE_SESSIONS + NOT_OF_FRENO + ONLY_WAITING));
         }
 
         @Override
-        public int countRecentRequests(ValueQuery query) throws SQLException {
+        public int countRecentRequests(RowQuery query) throws SQLException {
             String sessions = ACTIVE_SESSIONS + NOT_OF_FRENO + NOT_PARALLEL_WORKERS;
             String running = sessions + ONLY_IN_RECENT_STATEMENT;
             return Integer.parseInt(query.readValue("SELECT running + least((" + sessions + ONLY_BETWEEN_STATEMENTS
@@ -64,10 +69,8 @@ public enum SessionCounter {
 
     /** MySQL and MariaDB show each account {@code Threads_running}, which includes the session that reads it. */
     MYSQL {
-        // Without the privilege PROCESS, the process list has only the account's own sessions.
-        private static final String WAITING_SESSIONS = """
-                SELECT COUNT(*) FROM information_schema.processlist
-                WHERE command LIKE 'Binlog Dump%' OR state IN ('User lock', 'User sleep') OR state LIKE 'Waiting for%lock'""";
+        private static final Set<String> REQUEST_COMMANDS = Set.of("Query", "Execute");
+        private static final int RECENT_SECONDS = 30;
 
         // Threads_running omits sessions between two statements of a transaction. Most statements that a chunk has
         // delayed have ended before freno reads the variable.
@@ -77,25 +80,48 @@ public enum SessionCounter {
         }
 
         @Override
-        public int countActiveOfApplication(ValueQuery query) throws SQLException {
+        public int countActiveOfApplication(RowQuery query) throws SQLException {
             return Math.max(0, readStatus(query, "Threads_running") - 1);
         }
 
         @Override
-        public int countWaiting(ValueQuery query) throws SQLException {
-            return Integer.parseInt(query.readValue(WAITING_SESSIONS))
+        public int countWaiting(RowQuery query) throws SQLException {
+            return countSessions(query, row -> row.isBinlogDump() || row.isInSleepFunction() || row.waitsForLock())
                     + readStatus(query, "Innodb_row_lock_current_waits");
         }
 
         @Override
-        public int countRecentRequests(ValueQuery query) throws SQLException {
-            return Integer.parseInt(query.readValue("""
-                    SELECT COUNT(*) FROM information_schema.processlist
-                    WHERE command IN ('Query', 'Execute') AND time < 30 AND id <> CONNECTION_ID()
-                      AND info NOT LIKE '%/* freno %' AND COALESCE(state, '') NOT IN ('User lock', 'User sleep')"""));
+        public int countRecentRequests(RowQuery query) throws SQLException {
+            return countSessions(
+                    query,
+                    row -> REQUEST_COMMANDS.contains(row.command())
+                            && row.seconds() < RECENT_SECONDS
+                            && isStatementOfApplication(row.statement())
+                            && !row.waitsForNamedLock()
+                            && !row.isInSleepFunction());
         }
 
-        private static int readStatus(ValueQuery query, String variable) throws SQLException {
+        private static boolean isStatementOfApplication(String statement) {
+            return !statement.isEmpty() && !statement.contains("/* freno ") && !statement.equals(ProcessListRow.QUERY);
+        }
+
+        private static int countSessions(RowQuery query, Predicate<ProcessListRow> filter) throws SQLException {
+            List<ProcessListRow> sessions = readSessions(query, ProcessListRow.QUERY);
+            if (sessions.stream().noneMatch(ProcessListRow::readsProcessList)) {
+                sessions = readSessions(query, ProcessListRow.FALLBACK_QUERY);
+            }
+            return (int) sessions.stream().filter(filter).count();
+        }
+
+        private static List<ProcessListRow> readSessions(RowQuery query, String sql) throws SQLException {
+            List<ProcessListRow> sessions = new ArrayList<>();
+            for (Map<String, String> row : query.readRows(sql)) {
+                sessions.add(ProcessListRow.of(row::get));
+            }
+            return sessions;
+        }
+
+        private static int readStatus(RowQuery query, String variable) throws SQLException {
             String value = query.readValue("SHOW GLOBAL STATUS LIKE '" + variable + "'");
             // Innodb_row_lock_current_waits is not updated atomically, and can wrap around below 0.
             return value.matches("\\d{1,6}") ? Integer.parseInt(value) : 0;
@@ -104,9 +130,15 @@ public enum SessionCounter {
 
     /** Runs a query on the caller's connection. */
     @FunctionalInterface
-    public interface ValueQuery {
+    public interface RowQuery {
+        /** Returns each row as a map by lower-case column name, in the order of the columns. */
+        List<Map<String, String>> readRows(String sql) throws SQLException;
+
         /** Returns the last column of the first row; empty if there is no row. */
-        String readValue(String sql) throws SQLException;
+        default String readValue(String sql) throws SQLException {
+            List<Map<String, String>> rows = readRows(sql);
+            return rows.isEmpty() ? "" : List.copyOf(rows.getFirst().values()).getLast();
+        }
     }
 
     /** Returns how much of a chunk's effect a count right after the chunk's statement shows, relative to PostgreSQL. */
@@ -117,15 +149,15 @@ public enum SessionCounter {
      * as long as their transaction has written something.
      * The sessions of freno do not count there. On MySQL and MariaDB, the caller must subtract other jobs.
      */
-    public abstract int countActiveOfApplication(ValueQuery query) throws SQLException;
+    public abstract int countActiveOfApplication(RowQuery query) throws SQLException;
 
     /** Returns how many of the application's active sessions do no work, as far as the account can see. Costs more than counting them all. */
-    public abstract int countWaiting(ValueQuery query) throws SQLException;
+    public abstract int countWaiting(RowQuery query) throws SQLException;
 
     /**
      * Returns how many of the application's sessions are serving a request: their statement has begun within 30 seconds, and
      * neither sleeps nor waits for an advisory lock. Without {@code PROCESS} or {@code pg_monitor},
      * only the account's own sessions count.
      */
-    public abstract int countRecentRequests(ValueQuery query) throws SQLException;
+    public abstract int countRecentRequests(RowQuery query) throws SQLException;
 }

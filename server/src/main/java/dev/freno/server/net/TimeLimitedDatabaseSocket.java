@@ -41,6 +41,7 @@ public class TimeLimitedDatabaseSocket extends DatabaseSocket {
     private long loginEndNanos;
     private long endNanos;
     private long answerBytes;
+    private int extraBytes;
     private boolean isLoggedIn;
     /** The login queue in which this socket holds a slot while it logs in; null at other times. */
     private final AtomicReference<@Nullable LoginQueue> queue = new AtomicReference<>();
@@ -100,6 +101,11 @@ public class TimeLimitedDatabaseSocket extends DatabaseSocket {
         loginEndNanos = Long.MAX_VALUE;
         isLoggedIn = true;
         releaseLoginSlot(false);
+    }
+
+    /** Lets the following answers exceed the size limit by this many bytes. The limit for a single packet stays. */
+    void allowExtraBytes(int bytes) {
+        extraBytes = bytes;
     }
 
     long nowNanos() {
@@ -171,8 +177,8 @@ public class TimeLimitedDatabaseSocket extends DatabaseSocket {
             public int read(byte[] bytes, int offset, int length) throws IOException {
                 int count = readBeforeDeadline(bytes, offset, length);
                 answerBytes += Math.max(0, count);
-                if (answerBytes > maxBytes || isPacketTooLarge(bytes, offset, count)) {
-                    throw new IOException("the answer is larger than " + maxBytes + " bytes");
+                if (answerBytes > maxBytes + extraBytes || isPacketTooLarge(bytes, offset, count)) {
+                    throw new IOException("the answer is larger than " + (maxBytes + extraBytes) + " bytes");
                 }
                 return count;
             }

@@ -2,6 +2,7 @@ package dev.freno.server.sources.replication;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.MySqlConnection;
+import dev.freno.server.net.ProcessListRow;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.ServerVersion;
 import dev.freno.server.net.SqlConnection;
@@ -41,17 +42,6 @@ final class MySqlReportReader {
     private static final String MARIADB_SERVER =
             SERVER + "concat(@@global.gtid_current_pos, ',', left(@@global.gtid_binlog_state, 4096)) as gtids";
 
-    private static final String DUMP_THREADS =
-            "select id, user, host, command from information_schema.processlist where command like 'Binlog Dump%'";
-
-    /** Counts the readers of the binary log whose account also uses a schema from the same host, apart from freno's. */
-    private static final String PROGRAMS = """
-            select sum(command like 'Binlog Dump%') as readers from information_schema.processlist
-            where user <> substring_index(user(), '@', 1)
-            group by user, left(host, char_length(host) - locate(':', reverse(host)))
-            having readers > 0 and sum(db is not null and command not like 'Binlog Dump%') > 0
-            """;
-
     private static final String GROUP_MEMBERS =
             "select member_id from performance_schema.replication_group_members where member_id <> ''";
     private static final String STATUS = "show global status where variable_name in"
@@ -61,7 +51,7 @@ final class MySqlReportReader {
     private static final Pattern TIME_BASED_UUID = Pattern.compile("\\w{8}-\\w{4}-1\\w{3}-(.+)");
     private static final Pattern MARIADB_GTID = Pattern.compile("\\d+-(\\d+)-(\\d+)");
 
-    private final SqlConnection connection;
+    private final MySqlConnection connection;
     private final ServerVersion version;
 
     private MySqlReportReader(MySqlConnection connection) {
@@ -187,16 +177,29 @@ final class MySqlReportReader {
     }
 
     private List<DumpThread> readDumpThreads() throws SQLException {
-        return new ArrayList<>(query(DUMP_THREADS).stream()
-                .map(row -> new DumpThread(
-                        row.get("id"), row.get("user"), row.get("host").replaceFirst(":\\d+$", ""), row.get("command")))
+        List<ProcessListRow> threads = connection.readProcessList(ProcessListRow::isBinlogDump);
+        if (threads.size() > MAX_ROWS) {
+            throw new SQLException("the server has more than " + MAX_ROWS + " readers of its binary log");
+        }
+        return new ArrayList<>(threads.stream()
+                .map(row -> new DumpThread(row.id(), row.user(), Client.of(row).host(), row.command()))
                 .toList());
     }
 
+    /** Counts the readers of the binary log whose account also uses a schema from the same host, apart from freno's. */
     private int countPrograms() throws SQLException {
-        return query(PROGRAMS).stream()
-                .mapToInt(row -> (int) Double.parseDouble(row.get("readers")))
-                .sum();
+        String ownUser = connection.readUserName();
+        List<Client> readers = new ArrayList<>();
+        Set<Client> usersOfSchemas = new HashSet<>();
+        for (ProcessListRow row :
+                connection.readProcessList(session -> !session.user().equals(ownUser))) {
+            if (row.isBinlogDump()) {
+                readers.add(Client.of(row));
+            } else if (!row.database().isEmpty()) {
+                usersOfSchemas.add(Client.of(row));
+            }
+        }
+        return (int) readers.stream().filter(usersOfSchemas::contains).count();
     }
 
     private boolean hasGroupPeers() throws SQLException {
@@ -256,6 +259,13 @@ final class MySqlReportReader {
             rows.add(new Row(values));
         }
         return rows;
+    }
+
+    /** The account of a session, and its client's host without the port. */
+    private record Client(String user, String host) {
+        static Client of(ProcessListRow session) {
+            return new Client(session.user(), session.host().replaceFirst(":\\d+$", ""));
+        }
     }
 
     /** A row by lower-case column name, with "source" for "master" and "replica" for "slave". */

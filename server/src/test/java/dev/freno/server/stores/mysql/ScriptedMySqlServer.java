@@ -170,9 +170,7 @@ public final class ScriptedMySqlServer implements AutoCloseable {
                     command = readPacket(in);
                     continue;
                 }
-                // freno's search for its abandoned queries finds none on this fake server.
-                Answer answer =
-                        sql.startsWith("select id from information_schema.processlist") ? NO_ROWS : script.apply(sql);
+                Answer answer = script.apply(sql);
                 if (sql.startsWith("set ") && !(answer instanceof Answer.AskForFile)) {
                     // The driver sends SET statements to set up the session.
                     send(out, 1, OK);

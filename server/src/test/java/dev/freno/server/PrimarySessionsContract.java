@@ -16,10 +16,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Tests which sessions of a real primary count, with the account of {@code docs/rights.md} and with fewer rights. */
+/**
+ * Tests which sessions of a real primary count as active and as busy, with the account of {@code docs/rights.md} and with
+ * fewer rights.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class PrimarySessionsContract {
     private static final String UPDATE = "update shop.stock set n = n + 1";
+    private static final String BUSY_METRIC =
+            "\"Metrics\": {\"busy\": {\"MetricQuery\": \"busy\", \"ThrottleThreshold\": 0.5}}";
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Connection> connections = new ArrayList<>();
@@ -32,9 +37,13 @@ abstract class PrimarySessionsContract {
 
     abstract String namedLockStatement();
 
+    /** Returns an expression that sleeps for 0.2 seconds, and has a number as its result. */
+    abstract String slowNumber();
+
     /**
      * Starts a node whose store {@code one} has a capacity of 1, so that each refusal reports the count. The store
-     * {@code blind} has an account that cannot see other sessions, and {@code free} has no capacity.
+     * {@code blind} has an account that cannot see other sessions, and {@code free} has no capacity. The store
+     * {@code busy} refuses checks from one busy session on.
      */
     void startNode(String section, String keys) {
         primary.execute("create schema shop", "create table shop.stock (n int)", "insert into shop.stock values (0)");
@@ -43,6 +52,7 @@ abstract class PrimarySessionsContract {
                 LocalNode.clusterJson("one", "\"Capacity\": 1", primary.address()),
                 LocalNode.clusterJson("blind", "\"Capacity\": 1, \"User\": \"blind\"", primary.address()),
                 LocalNode.clusterJson("reloaded", "\"Capacity\": 2", primary.address()),
+                LocalNode.clusterJson("busy", BUSY_METRIC, primary.address()),
                 LocalNode.clusterJson("free", "", primary.address()));
         String stores = """
                 "%s": {"User": "watcher", "Password": "secret", "ThrottleThreshold": 60, %s, %s, "Clusters": {%s}}
@@ -109,6 +119,7 @@ abstract class PrimarySessionsContract {
                 .isEqualTo(60);
         node.awaitStatus(checkPath("blind"), 429);
         node.awaitStatus(checkPath("free"), 200);
+        node.awaitStatus(checkPath("busy"), 200);
         node.awaitStatus("/check-read/job/" + storeType() + "/one/60", 200);
         eventually(
                 "the explanation",
@@ -135,5 +146,23 @@ abstract class PrimarySessionsContract {
         repeat(namedLockStatement());
         awaitCount("one", 1);
         awaitCount("one", 0);
+        assertThatOnlyAWriterCounts("");
+    }
+
+    /** Regression: on MySQL 9.6, the count failed. */
+    @Test
+    void longStatementWithAnEmojiCounts() throws SQLException {
+        assertThatOnlyAWriterCounts("\uD83D\uDC4D" + "x".repeat(64_000));
+    }
+
+    /** Adds a session that writes, and ends it again. Both counts must rise and fall with that session. */
+    private void assertThatOnlyAWriterCounts(String textInStatement) throws SQLException {
+        repeat("update shop.stock set n = %s + length('%s')".formatted(slowNumber(), textInStatement));
+        awaitCount("one", 1);
+        node.awaitStatus(checkPath("busy"), 429);
+
+        connections.removeLast().abort(Runnable::run);
+        awaitCount("one", 0);
+        node.awaitStatus(checkPath("busy"), 200);
     }
 }

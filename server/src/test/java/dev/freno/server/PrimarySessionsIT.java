@@ -37,7 +37,6 @@ class PrimarySessionsIT extends PrimarySessionsContract {
     @Test
     void countsStayOutOfALogOfQueriesWithoutIndexes() {
         // Each count added an entry to the slow query log, up to twenty a second.
-        awaitCount("one", 0); // the node of the other tests has chosen its query before the log is on
         primary.execute(
                 "create user logged identified by 'secret'",
                 "grant process, %s on *.* to logged".formatted(monitorPrivilege),
@@ -54,7 +53,7 @@ class PrimarySessionsIT extends PrimarySessionsContract {
         }
 
         assertThat(primary.queryLong("select count(*) from mysql.slow_log"
-                        + " where user_host like 'logged%' and sql_text like '%Bulk_execute%'"))
+                        + " where user_host like 'logged%' and sql_text like '%processlist%'"))
                 .isZero();
     }
 
@@ -71,5 +70,10 @@ class PrimarySessionsIT extends PrimarySessionsContract {
     @Override
     String namedLockStatement() {
         return "select get_lock('leader', 600)";
+    }
+
+    @Override
+    String slowNumber() {
+        return "sleep(0.2)";
     }
 }

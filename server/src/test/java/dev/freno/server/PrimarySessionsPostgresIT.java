@@ -61,6 +61,11 @@ class PrimarySessionsPostgresIT extends PrimarySessionsContract {
         return "select pg_advisory_lock(1)";
     }
 
+    @Override
+    String slowNumber() {
+        return "length(pg_sleep(0.2 + 0 * txid_current())::text)";
+    }
+
     @Test
     void transactionCountsBetweenTwoStatementsUntilItIsIdle() throws SQLException {
         awaitCount("one", 0);

@@ -19,42 +19,26 @@ final class MySqlMetricReader {
     private static final String MYSQL_HISTORY =
             "select status, `count` from information_schema.innodb_metrics where name = 'trx_rseg_history_len'";
 
-    /** Counts the sessions that run a statement. The process list does not show which of them wait for a row lock. */
-    private static final String RUNNING_SESSIONS = """
-            select count(*) from information_schema.processlist
-            where command in ('Query', 'Execute') and id <> connection_id() and user <> 'system user'
-              and coalesce(state, '') not like 'Waiting for%lock'
-            """;
-
-    private static final String ROW_LOCK_WAITS = "show global status like 'Innodb_row_lock_current_waits'";
-
-    /**
-     * Fails without the PROCESS privilege, whereas the process list would give a wrong 0. Never poll this table: InnoDB
-     * refreshes it only after 100 ms without a read, so it would stay out of date for all users of the server.
-     */
-    private static final String WAITING_TRANSACTIONS =
-            "select count(*) from information_schema.innodb_trx where trx_state = 'LOCK WAIT'";
-
     private final MySqlConnection connection;
     private final ServerDialect dialect;
     private final ReplicationReader replication;
+    private final MySqlSessionCounter sessionCounter;
     private final Map<MetricQuery.HeartbeatQuery, HeartbeatLagReader> heartbeats;
     private final AuroraLagReader auroraLag = new AuroraLagReader();
     private final ActiveSessionAverage busy = new ActiveSessionAverage();
     private boolean hasHistoryStatusVariable = true;
-
-    /** By how much {@link #ROW_LOCK_WAITS} is too high, as MySQL can miss the end of a wait; null before the first probe. */
-    private @Nullable Integer surplusLockWaits;
 
     /** @param heartbeats this server's heartbeat readers, which are kept across connections */
     MySqlMetricReader(
             MySqlConnection connection,
             ServerDialect dialect,
             ReplicationReader replication,
+            MySqlSessionCounter sessionCounter,
             Map<MetricQuery.HeartbeatQuery, HeartbeatLagReader> heartbeats) {
         this.connection = connection;
         this.dialect = dialect;
         this.replication = replication;
+        this.sessionCounter = sessionCounter;
         this.heartbeats = heartbeats;
     }
 
@@ -90,7 +74,7 @@ final class MySqlMetricReader {
                     case THREADS_RUNNING -> QueryResultReader.readShowResult(connection.query(THREADS), at);
                     case THREADS_RUNNING_WITHOUT_REPLICAS ->
                         withNoteOnThreads(QueryResultReader.readShowResult(connection.query(THREADS), at));
-                    case BUSY -> readBusySessions(at);
+                    case BUSY -> busy.addSample(sessionCounter.countBusySessions(), at);
                     case HISTORY_LIST_LENGTH -> {
                         QueryResult shown = hasHistoryStatusVariable ? connection.query(HISTORY) : QueryResult.EMPTY;
                         hasHistoryStatusVariable = shown.rowCount() > 0;
@@ -100,22 +84,6 @@ final class MySqlMetricReader {
                     }
                 };
         };
-    }
-
-    private MetricReading readBusySessions(long at) throws SQLException {
-        QueryResult running = connection.query(RUNNING_SESSIONS);
-        int lockWaits = queryCount(ROW_LOCK_WAITS);
-        int surplus = surplusLockWaits == null
-                ? Math.max(0, lockWaits - queryCount(WAITING_TRANSACTIONS))
-                : Math.min(surplusLockWaits, lockWaits);
-        surplusLockWaits = surplus;
-        return busy.addSample(running, lockWaits - surplus, at);
-    }
-
-    private int queryCount(String sql) throws SQLException {
-        String count = connection.queryValue(sql);
-        // The status variable is not updated atomically, and can wrap around below 0.
-        return count.matches("\\d{1,6}") ? Integer.parseInt(count) : 0;
     }
 
     /**

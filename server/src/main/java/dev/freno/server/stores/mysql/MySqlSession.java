@@ -85,8 +85,8 @@ final class MySqlSession extends SqlSession {
         this.dialect = new ServerDialect(address, connection);
         this.replication = new ReplicationReader(
                 address, connection, dialect, shared.gaps, shared.filteredDomains, isPrimaryConfigured, moments);
-        this.metrics = new MySqlMetricReader(connection, dialect, replication, shared.heartbeats);
         this.sessionCounter = new MySqlSessionCounter(connection);
+        this.metrics = new MySqlMetricReader(connection, dialect, replication, sessionCounter, shared.heartbeats);
         this.moments = moments;
         this.reconnectDelayNanos = shared.reconnectDelayNanos;
     }

@@ -3,78 +3,144 @@ package dev.freno.server.stores.mysql;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
+import dev.freno.server.net.ProcessListRow;
 import dev.freno.server.stores.probe.ProbeResult.ActiveSessions;
 import dev.freno.server.stores.probe.ProbeResult.SessionResult;
 import dev.freno.server.stores.probe.ProbeResult.UncountedSessions;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the sessions of a MySQL or MariaDB primary that are at work, or that wait for a lock. One instance for each
+ * Defines the active sessions of a MySQL or MariaDB primary, and counts them for the service and for the metric
+ * {@code busy}. A session is active if it works, or waits for something that the server owns. One instance for each
  * connection, because a global privilege takes effect at the login.
  */
 final class MySqlSessionCounter {
-    /** A queue's consumer polls with {@code SLEEP()}. A statement that writes sleeps with its locks, and counts. */
-    private static final String IS_SLEEPING = """
-            state = 'User sleep'
-              and info not like '%update %' and info not like '%insert %' and info not like '%delete %'""";
-
-    /** A spare scheduler waits in {@code GET_LOCK()} for days, but a request does not. */
-    private static final String IS_PARKED = "state = 'User lock' and time >= 5";
-
-    /** Other stores and nodes probe the same server. The account alone does not identify them: a job may share it. */
-    private static final String IS_PROBE = """
-            user = substring_index(user(), '@', 1)
-              and (info is null or info like 'show %' or info like 'select %@@%' or info like '%information_schema.%')""";
-
     /** Binlog dump threads and daemons have other commands. MySQL's appliers have the command Query. */
-    private static final String PROCESS_LIST = """
-            select count(*) from information_schema.processlist
-            where command in ('Query', 'Execute', 'Bulk_execute', 'Prepare', 'Fetch') and user <> 'system user'
-              and id <> connection_id() and ((%s) or (%s) or (%s)) is not true
-            """.formatted(IS_SLEEPING, IS_PARKED, IS_PROBE);
+    private static final Set<String> COMMANDS = Set.of("Query", "Execute", "Bulk_execute", "Prepare", "Fetch");
+
+    private static final String USER_OF_APPLIERS = "system user";
+
+    private static final int PARKED_SECONDS = 5;
+    private static final Pattern WRITE = Pattern.compile("(update|insert|delete) ", Pattern.CASE_INSENSITIVE);
+    private static final Pattern PROBE =
+            Pattern.compile("^show |^select .*@@|information_schema\\.", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+
+    /** Fails without {@code PROCESS}, whereas the process list would silently omit the sessions of other accounts. */
+    private static final String NEEDS_PROCESS_PRIVILEGE = "select count(*) from information_schema.innodb_cmp";
+
+    private static final String RUNNING_THREADS =
+            "show global status where variable_name in ('Threads_running', 'Slaves_running')";
+
+    private static final String ROW_LOCK_WAITS = "show global status like 'Innodb_row_lock_current_waits'";
 
     /**
-     * Fails without {@code PROCESS}, whereas the process list would silently omit the sessions of other accounts. Returns 0
-     * if the server would write each read of the process list to its slow query log.
+     * Fails without {@code PROCESS}, too. Never poll this table: InnoDB refreshes it only after 100 ms without a read, so it
+     * would stay out of date for all users of the server.
      */
-    private static final String MAY_USE_PROCESS_LIST = """
-            select count(*) from information_schema.innodb_cmp
-            where not (@@global.slow_query_log and @@global.log_queries_not_using_indexes)""";
-
-    private static final String THREADS_RUNNING = "show global status like 'Threads_running'";
+    private static final String WAITING_TRANSACTIONS =
+            "select count(*) from information_schema.innodb_trx where trx_state = 'LOCK WAIT'";
 
     private final MySqlConnection connection;
-    private @Nullable Boolean usesProcessList;
+    private @Nullable Boolean seesAllSessions;
     private @Nullable Integer permanentThreads;
+
+    /** By how much {@link #ROW_LOCK_WAITS} is too high, as MySQL can miss the end of a wait; null before the first probe. */
+    private @Nullable Integer surplusLockWaits;
 
     MySqlSessionCounter(MySqlConnection connection) {
         this.connection = connection;
     }
 
+    /** Counts the active sessions. Without a complete process list, counts the running threads, which can be more. */
     SessionResult countSessions() throws SQLException {
-        if (usesProcessList == null) {
-            usesProcessList = mayUseProcessList();
+        if (seesAllSessions == null) {
+            seesAllSessions = hasProcessPrivilege();
         }
-        String count = connection.queryValue(usesProcessList ? PROCESS_LIST : THREADS_RUNNING);
-        if (!count.matches("\\d{1,9}")) {
-            return new UncountedSessions("the answer is not a number");
+        if (seesAllSessions) {
+            try {
+                return new ActiveSessions(listActiveSessions().size(), false);
+            } catch (SQLException failed) {
+                rethrowUnlessRejected(failed);
+            }
         }
-        return usesProcessList
-                ? new ActiveSessions(Integer.parseInt(count), false)
-                : new ActiveSessions(Math.max(0, Integer.parseInt(count) - countPermanentThreads()), true);
+        return countRunningThreads();
     }
 
-    private boolean mayUseProcessList() throws SQLException {
+    /** Counts the active sessions that do not wait for a lock. Fails without {@code PROCESS}. */
+    int countBusySessions() throws SQLException {
+        long sessions = listActiveSessions().stream()
+                .filter(session -> !session.waitsForLock())
+                .count();
+        return (int) Math.max(0, sessions - countRowLockWaits());
+    }
+
+    private List<ProcessListRow> listActiveSessions() throws SQLException {
+        String ownUser = connection.readUserName();
+        return connection.readProcessList(session -> runsStatement(session)
+                && !isProbe(session, ownUser)
+                && !isSleeping(session)
+                && !isParked(session));
+    }
+
+    private static boolean runsStatement(ProcessListRow session) {
+        return COMMANDS.contains(session.command()) && !session.user().equals(USER_OF_APPLIERS);
+    }
+
+    /** Other stores and nodes probe the same server. The account alone does not identify them: a job may share it. */
+    private static boolean isProbe(ProcessListRow session, String ownUser) {
+        return session.user().equals(ownUser)
+                && (session.statement().isEmpty()
+                        || PROBE.matcher(session.statement()).find());
+    }
+
+    /** A queue's consumer polls with {@code SLEEP()}. A statement that writes sleeps with its locks, and counts. */
+    private static boolean isSleeping(ProcessListRow session) {
+        return session.isInSleepFunction()
+                && !WRITE.matcher(session.statement()).find();
+    }
+
+    /** A spare scheduler waits in {@code GET_LOCK()} for days, but a request does not. */
+    private static boolean isParked(ProcessListRow session) {
+        return session.waitsForNamedLock() && session.seconds() >= PARKED_SECONDS;
+    }
+
+    private int countRowLockWaits() throws SQLException {
+        int lockWaits = queryCount(ROW_LOCK_WAITS);
+        int surplus = surplusLockWaits == null
+                ? Math.max(0, lockWaits - countWaitingTransactions())
+                : Math.min(surplusLockWaits, lockWaits);
+        surplusLockWaits = surplus;
+        return lockWaits - surplus;
+    }
+
+    /**
+     * MySQL 9.6 cannot show {@code innodb_trx} while a transaction's statement contains an emoji or raw bytes. The result is
+     * then 0, so the present waits count as work until they end.
+     */
+    private int countWaitingTransactions() throws SQLException {
         try {
-            // The table has a row for each size of compressed pages.
-            return connection.queryValue(MAY_USE_PROCESS_LIST).matches("[1-9]\\d*");
-        } catch (SQLException rejected) {
-            if (connection.isClosed() || MySqlFailure.of(rejected).kind() == ProbeFailureKind.TIMEOUT) {
-                throw rejected;
+            return queryCount(WAITING_TRANSACTIONS);
+        } catch (SQLException failed) {
+            if (failed.getErrorCode() != MySqlConnection.CANNOT_CONVERT_STRING) {
+                throw failed;
             }
-            return false;
+            return 0;
         }
+    }
+
+    private SessionResult countRunningThreads() throws SQLException {
+        Map<String, String> status = connection.query(RUNNING_THREADS).valuesByName();
+        String threads = status.getOrDefault("threads_running", "");
+        if (!threads.matches("\\d{1,9}")) {
+            return new UncountedSessions("the answer is not a number");
+        }
+        return new ActiveSessions(
+                Math.max(0, Integer.parseInt(threads) - countPermanentThreads()), true);
     }
 
     /** {@code Threads_running} includes the session that reads it, and the event scheduler. */
@@ -84,5 +150,30 @@ final class MySqlSessionCounter {
             permanentThreads = scheduler.equals("ON") ? 2 : 1;
         }
         return permanentThreads;
+    }
+
+    private boolean hasProcessPrivilege() throws SQLException {
+        try {
+            // The table has a row for each size of compressed pages.
+            return queryCount(NEEDS_PROCESS_PRIVILEGE) > 0;
+        } catch (SQLException failed) {
+            rethrowUnlessRejected(failed);
+            return false;
+        }
+    }
+
+    private void rethrowUnlessRejected(SQLException failed) throws SQLException {
+        if (connection.isClosed() || MySqlFailure.of(failed).kind() == ProbeFailureKind.TIMEOUT) {
+            throw failed;
+        }
+    }
+
+    private int queryCount(String sql) throws SQLException {
+        return parseCount(connection.queryValue(sql));
+    }
+
+    /** {@link #ROW_LOCK_WAITS} is not updated atomically, and can wrap around below 0. */
+    private static int parseCount(String count) {
+        return count.matches("\\d{1,6}") ? Integer.parseInt(count) : 0;
     }
 }

@@ -5,7 +5,6 @@ import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.sources.LogicalSlots;
 import dev.freno.server.stores.postgresql.PostgresMetricQuery.BuiltInMetric;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,14 +42,6 @@ final class PostgresSession extends SqlSession {
               (select last_msg_send_time from pg_stat_wal_receiver
                 where latest_end_lsn <= pg_last_wal_replay_lsn() and last_msg_send_time <> last_msg_receipt_time)))::float8
             where pg_is_in_recovery()
-            """;
-
-    /** Counts the busy sessions. Returns no row, instead of a wrong 0, if the account may not see other sessions. */
-    private static final String BUSY = """
-            select count(*) from pg_stat_activity
-            where state = 'active' and backend_type = 'client backend' and pid <> pg_backend_pid()
-              and coalesce(wait_event_type, '') not in ('Client', 'Lock')
-            having pg_has_role('pg_read_all_stats', 'usage')
             """;
 
     private final SqlConnection connection;
@@ -91,7 +83,7 @@ final class PostgresSession extends SqlSession {
                         queryNumber(walStatus.isAurora() ? "select 0" : SELF_REPORTED_LAG, askedNanos);
                     case PostgresMetricQuery.SingleHostStandbysQuery _, PostgresMetricQuery.SubscribersQuery _ ->
                         throw new IllegalArgumentException("not a metric of a server");
-                    case BuiltInMetric.BUSY -> toBusySessionsReading(connection.query(BUSY), askedNanos);
+                    case BuiltInMetric.BUSY -> readBusySessions(askedNanos);
                     case BuiltInMetric.SLOTS,
                             BuiltInMetric.ARCHIVER,
                             BuiltInMetric.SNAPSHOT,
@@ -106,13 +98,14 @@ final class PostgresSession extends SqlSession {
         return QueryResultReader.readSingleNumber(connection.query(sql), askedNanos);
     }
 
-    private MetricReading toBusySessionsReading(QueryResult answer, long askedNanos) {
-        return answer.rowCount() == 0
+    private MetricReading readBusySessions(long askedNanos) throws SQLException {
+        OptionalInt sessions = PostgresSessionCounter.countBusySessions(connection);
+        return sessions.isEmpty()
                 ? new Failure(
                         ProbeFailureKind.AUTH,
                         "the account may not see what other sessions do: grant pg_monitor to it",
                         askedNanos)
-                : busy.addSample(answer, askedNanos);
+                : busy.addSample(sessions.getAsInt(), askedNanos);
     }
 
     @Override

@@ -3,8 +3,12 @@ package dev.freno.server.stores.postgresql;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.probe.ProbeResult.ActiveSessions;
 import java.sql.SQLException;
+import java.util.OptionalInt;
 
-/** Counts the sessions of a PostgreSQL primary that are at work, or that wait for a lock. */
+/**
+ * Defines the active sessions of a PostgreSQL primary, and counts them for the service and for the metric {@code busy}. A
+ * session is active if it works, or waits for something that the server owns.
+ */
 final class PostgresSessionCounter {
     /**
      * On a machine without a free core, much of the queue is between two statements of a transaction. A transaction that
@@ -25,7 +29,8 @@ final class PostgresSessionCounter {
      * Without {@code pg_monitor}, the state and type of another role's session are null, but not its snapshot and its
      * transaction id. Autovacuum then differs by having no role, and a standby's WAL sender by having no database.
      */
-    private static final String QUERY = """
+    private static final String ACTIVE_SESSIONS =
+            """
             select count(*) from pg_catalog.pg_stat_get_activity(null)
             where case
               when state = 'idle' or backend_type <> 'client backend' or usesysid is null or datid is null then false
@@ -35,9 +40,24 @@ final class PostgresSessionCounter {
               else ((%s) or (%s)) is not true end
             """.formatted(IS_BETWEEN_STATEMENTS, IS_SLEEPING, IS_PARKED);
 
+    /**
+     * Leaves out lock waits, and the sessions that count as active only because they may wait for a core. Returns no row,
+     * instead of a wrong number, if the account may not see other sessions.
+     */
+    private static final String BUSY_SESSIONS = ACTIVE_SESSIONS + """
+              and state = 'active' and coalesce(wait_event_type, '') not in ('Lock', 'Client')
+            having pg_has_role('pg_read_all_stats', 'usage')
+            """;
+
     private PostgresSessionCounter() {}
 
     static ActiveSessions countSessions(SqlConnection connection) throws SQLException {
-        return new ActiveSessions(Integer.parseInt(connection.queryValue(QUERY)), false);
+        return new ActiveSessions(Integer.parseInt(connection.queryValue(ACTIVE_SESSIONS)), false);
+    }
+
+    /** Counts the active sessions that are at work; empty if the account lacks {@code pg_monitor}. */
+    static OptionalInt countBusySessions(SqlConnection connection) throws SQLException {
+        String count = connection.queryValue(BUSY_SESSIONS);
+        return count.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(count));
     }
 }

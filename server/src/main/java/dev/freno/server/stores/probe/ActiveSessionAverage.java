@@ -5,11 +5,10 @@ import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.config.StoreKind.MetricDefaults;
 import dev.freno.server.config.StoreKind.MetricDefaults.MetricBlockingPolicy;
-import dev.freno.server.net.QueryResult;
 import java.time.Duration;
 
 /**
- * Averages the number of sessions on a primary that are executing, and wait neither for a lock nor for their client. A
+ * Averages the number of a primary's active sessions that do not wait for a lock, which is the metric {@code busy}. A
  * single count jumps with each short statement, so the mean covers about half a second. One instance per connection.
  */
 public final class ActiveSessionAverage {
@@ -32,19 +31,10 @@ public final class ActiveSessionAverage {
     private long atNanos;
     private boolean hasSample;
 
-    /** Adds a session count, given as a result with one number, and returns the new moving average. */
-    public MetricReading addSample(QueryResult count, long askedNanos) {
-        return addSample(count, 0, askedNanos);
-    }
-
-    /** Adds a session count after subtracting the sessions that wait for a lock, and returns the new moving average. */
-    public MetricReading addSample(QueryResult count, int lockWaits, long askedNanos) {
-        MetricReading reading = QueryResultReader.readSingleNumber(count, askedNanos);
-        if (!(reading instanceof MetricReading.Value value)) {
-            return reading;
-        }
+    /** Adds a session count, and returns the new moving average. */
+    public MetricReading addSample(int sessions, long askedNanos) {
         double weight = hasSample ? 1 - Math.exp((atNanos - askedNanos) / SPAN_NANOS) : 1;
-        mean += weight * (Math.max(0, value.value() - lockWaits) - mean);
+        mean += weight * (sessions - mean);
         atNanos = askedNanos;
         hasSample = true;
         return MetricReading.ofMeasurement(mean, askedNanos);

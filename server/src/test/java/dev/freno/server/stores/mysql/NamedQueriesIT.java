@@ -131,10 +131,12 @@ class NamedQueriesIT {
     void busyMetricCountsWorkingSessionsButNotIdleOrLockedOnes() throws SQLException {
         InstanceKey primary = parseAddress(lab.primary().address());
         lab.primary().execute("create or replace table meta.busy as select 1 as id");
+        lab.primary().execute("create or replace table meta.work (n int)");
+        String work = "insert into meta.work values (sleep(600))";
         try (Connection owner = lab.primary().connect()) {
             owner.setAutoCommit(false);
             owner.createStatement().execute("select id from meta.busy for update");
-            for (String statement : List.of("select sleep(600)", "select sleep(600)", "update meta.busy set id = 2")) {
+            for (String statement : List.of(work, work, "update meta.busy set id = 2")) {
                 Thread.startVirtualThread(
                         () -> assertThatThrownBy(() -> lab.primary().execute(statement)));
             }
@@ -142,14 +144,14 @@ class NamedQueriesIT {
                 store.awaitValue(primary, value -> Math.abs(value - 2) < 0.1);
             } finally {
                 String ids = lab.primary()
-                        .queryText("select group_concat(id) from information_schema.processlist"
-                                + " where info = 'select sleep(600)' or info = 'update meta.busy set id = 2'");
+                        .queryText("select group_concat(id) from information_schema.processlist" + " where info = '"
+                                + work + "' or info = 'update meta.busy set id = 2'");
                 for (String id : ids.split(",", -1)) {
                     lab.primary().execute("kill " + id);
                 }
             }
         }
-        lab.primary().execute("drop table meta.busy");
+        lab.primary().execute("drop table meta.busy, meta.work");
     }
 
     @Test

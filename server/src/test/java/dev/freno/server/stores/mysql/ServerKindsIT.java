@@ -149,29 +149,6 @@ class ServerKindsIT {
         }
     }
 
-    /** Regression: each probe read {@code innodb_trx}, which InnoDB then never refreshed for any user. */
-    @ParameterizedTest
-    @CsvSource({"3, 3, 2", "7, 7, 0", "18446744073709551615, 0, 5", "40, 1, 4"})
-    void busyMetricSubtractsRowLockWaitsWithoutPollingInnodbTrx(String statusVariable, String trueWaits, double busy)
-            throws ServerException {
-        MySqlSettings settings = new MySqlSettings(
-                "freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of(MetricQuery.BuiltInQuery.BUSY));
-        try (ScriptedMySqlServer server = ScriptedMySqlServer.of(
-                        "8.4.2",
-                        sql -> sql.contains("processlist")
-                                ? ScriptedMySqlServer.number("5")
-                                : ScriptedMySqlServer.number(sql.contains("row_lock") ? statusVariable : trueWaits));
-                DatabaseSession session = settings.newConnector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
-                        .connect(server.key())) {
-            for (int probe = 0; probe < 3; probe++) {
-                assertThat(session.readMetric(0, probe)).isEqualTo(MetricReading.ofMeasurement(busy, probe));
-            }
-            assertThat(server.queries())
-                    .filteredOn(sql -> sql.contains("innodb_trx"))
-                    .hasSize(1);
-        }
-    }
-
     private static boolean isSessionBroken(DatabaseSession session) {
         try {
             assertThat(session.readMetric(0, 0)).isInstanceOf(MetricReading.Failure.class);

@@ -234,7 +234,8 @@ class SlotsAndArchiverIT {
         try (Connection owner = lab.primary().connect()) {
             owner.setAutoCommit(false);
             owner.createStatement().execute("lock table t");
-            for (String statement : List.of("select pg_sleep(600)", "select pg_sleep(600)", "table t")) {
+            String work = "select txid_current(), pg_sleep(600)";
+            for (String statement : List.of(work, work, "table t")) {
                 Thread.startVirtualThread(
                         () -> assertThatThrownBy(() -> lab.primary().execute(statement)));
             }

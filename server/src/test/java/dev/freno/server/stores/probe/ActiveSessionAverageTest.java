@@ -3,12 +3,8 @@ package dev.freno.server.stores.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.MetricReading.Value;
-import dev.freno.server.net.QueryResult;
 import java.time.Duration;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ActiveSessionAverageTest {
@@ -16,12 +12,8 @@ class ActiveSessionAverageTest {
 
     private final ActiveSessionAverage busy = new ActiveSessionAverage();
 
-    private static QueryResult count(@Nullable Object count) {
-        return new QueryResult(List.of("count"), List.<@Nullable Object[]>of(new @Nullable Object[] {count}), 1);
-    }
-
     private double mean(int count, long atNanos) {
-        return ((Value) busy.addSample(count(count), atNanos)).value();
+        return ((Value) busy.addSample(count, atNanos)).value();
     }
 
     @Test
@@ -42,12 +34,5 @@ class ActiveSessionAverageTest {
     void sampleAfterALongPauseReplacesTheAverage() {
         mean(8, 0);
         assertThat(mean(2, 100 * STEP)).isCloseTo(2, within(0.01));
-    }
-
-    @Test
-    void nullSampleIsAFailureAndLeavesTheAverageUnchanged() {
-        mean(8, 0);
-        assertThat(busy.addSample(count(null), STEP)).isInstanceOf(Failure.class);
-        assertThat(mean(8, 2 * STEP)).isEqualTo(8);
     }
 }

@@ -40,6 +40,9 @@ abstract class PrimarySessionsContract {
     /** Returns an expression that sleeps for 0.2 seconds, and has a number as its result. */
     abstract String slowNumber();
 
+    /** Starts a query with a huge result, and does not read the result. */
+    abstract void startUnreadQuery(Statement session) throws SQLException;
+
     /**
      * Starts a node whose store {@code one} has a capacity of 1, so that each refusal reports the count. The store
      * {@code blind} has an account that cannot see other sessions, and {@code free} has no capacity. The store
@@ -153,6 +156,15 @@ abstract class PrimarySessionsContract {
     @Test
     void longStatementWithAnEmojiCounts() throws SQLException {
         assertThatOnlyAWriterCounts("\uD83D\uDC4D" + "x".repeat(64_000));
+    }
+
+    /** Regression: four workers that streamed their rows filled a capacity of 4. */
+    @Test
+    void sessionsThatWaitForTheirClientDoNotCount() throws SQLException {
+        startUnreadQuery(openSession());
+        startUnreadQuery(openSession());
+
+        assertThatOnlyAWriterCounts("");
     }
 
     /** Adds a session that writes, and ends it again. Both counts must rise and fall with that session. */

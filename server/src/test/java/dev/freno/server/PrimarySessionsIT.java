@@ -3,6 +3,8 @@ package dev.freno.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.StandaloneServer;
+import java.sql.SQLException;
+import java.sql.Statement;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -75,5 +77,12 @@ class PrimarySessionsIT extends PrimarySessionsContract {
     @Override
     String slowNumber() {
         return "sleep(0.2)";
+    }
+
+    @Override
+    void startUnreadQuery(Statement session) throws SQLException {
+        session.setFetchSize(1);
+        session.execute(
+                "select repeat('x', 10000) from information_schema.collations a, information_schema.collations b");
     }
 }

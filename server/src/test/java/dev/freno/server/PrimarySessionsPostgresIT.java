@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.postgresql.PGConnection;
 
 /** Runs {@link PrimarySessionsContract} on PostgreSQL, and overloads that primary. */
 @Tag("slow")
@@ -64,6 +65,14 @@ class PrimarySessionsPostgresIT extends PrimarySessionsContract {
     @Override
     String slowNumber() {
         return "length(pg_sleep(0.2 + 0 * txid_current())::text)";
+    }
+
+    @Override
+    void startUnreadQuery(Statement session) throws SQLException {
+        var _ = session.getConnection()
+                .unwrap(PGConnection.class)
+                .getCopyAPI()
+                .copyOut("copy (select generate_series(1, 100000), repeat('x', 10000)) to stdout");
     }
 
     @Test

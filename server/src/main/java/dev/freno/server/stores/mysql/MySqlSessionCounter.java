@@ -25,6 +25,10 @@ final class MySqlSessionCounter {
 
     private static final String USER_OF_APPLIERS = "system user";
 
+    /** The states of MariaDB and of MySQL while a session reads from or writes to its socket. */
+    private static final Set<String> NETWORK_STATES =
+            Set.of("Writing to net", "Reading from net", "Sending to client", "Receiving from client");
+
     private static final int PARKED_SECONDS = 5;
     private static final Pattern WRITE = Pattern.compile("(update|insert|delete) ", Pattern.CASE_INSENSITIVE);
     private static final Pattern PROBE =
@@ -84,7 +88,8 @@ final class MySqlSessionCounter {
         return connection.readProcessList(session -> runsStatement(session)
                 && !isProbe(session, ownUser)
                 && !isSleeping(session)
-                && !isParked(session));
+                && !isParked(session)
+                && !waitsForItsClient(session));
     }
 
     private static boolean runsStatement(ProcessListRow session) {
@@ -107,6 +112,14 @@ final class MySqlSessionCounter {
     /** A spare scheduler waits in {@code GET_LOCK()} for days, but a request does not. */
     private static boolean isParked(ProcessListRow session) {
         return session.waitsForNamedLock() && session.seconds() >= PARKED_SECONDS;
+    }
+
+    /**
+     * A job that streams its rows leaves its reader blocked on the socket. A young statement in that state counts, because
+     * a thread that has lost its core while it sends its result has the same state.
+     */
+    private static boolean waitsForItsClient(ProcessListRow session) {
+        return NETWORK_STATES.contains(session.state()) && session.seconds() >= 1;
     }
 
     private int countRowLockWaits() throws SQLException {

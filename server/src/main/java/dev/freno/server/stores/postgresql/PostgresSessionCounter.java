@@ -26,6 +26,13 @@ final class PostgresSessionCounter {
             "wait_event = 'advisory' and state_change < clock_timestamp() - interval '5 s'";
 
     /**
+     * A job that streams its rows leaves its reader blocked on the socket, or in an open portal, whose {@code state_change}
+     * begins anew with each fetch. A young transaction counts, because a backend keeps its wait event until it gets a core.
+     */
+    private static final String WAITS_FOR_ITS_CLIENT =
+            "wait_event_type = 'Client' and xact_start < clock_timestamp() - interval '1 s'";
+
+    /**
      * Without {@code pg_monitor}, the state and type of another role's session are null, but not its snapshot and its
      * transaction id. Autovacuum then differs by having no role, and a standby's WAL sender by having no database.
      */
@@ -37,8 +44,8 @@ final class PostgresSessionCounter {
               when pid = pg_backend_pid() or application_name = 'freno' or query like '/* freno probe %%' then false
               when state is null or state = 'disabled' then backend_xmin is not null or backend_xid is not null
               when state like 'idle in transaction%%' then %s
-              else ((%s) or (%s)) is not true end
-            """.formatted(IS_BETWEEN_STATEMENTS, IS_SLEEPING, IS_PARKED);
+              else ((%s) or (%s) or (%s)) is not true end
+            """.formatted(IS_BETWEEN_STATEMENTS, IS_SLEEPING, IS_PARKED, WAITS_FOR_ITS_CLIENT);
 
     /**
      * Leaves out lock waits, and the sessions that count as active only because they may wait for a core. Returns no row,

@@ -164,4 +164,13 @@ class MySqlSessionCounterTest {
         assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(active, false));
         assertBusy(0);
     }
+
+    @ParameterizedTest
+    @CsvSource({"Writing to net", "Reading from net", "Sending to client", "Receiving from client"})
+    void onlyAYoungStatementCountsWhileItUsesItsSocket(String state) throws ServerException {
+        addSessions(1, "shop", "Query", 0, state, "select * from orders");
+        addSessions(2, "shop", "Query", 1, state, "select * from orders");
+
+        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(1, false));
+    }
 }

@@ -30,6 +30,7 @@ class MySqlSessionCounterTest {
     private static final List<String> COLUMNS = List.of("Id", "User", "Host", "db", "Command", "Time", "State", "Info");
     private static final Answer EMOJI_ERROR =
             new Answer.Refusal(3854, "HY000", "Cannot convert string from utf8mb4 to utf8mb3");
+    private static final Answer DENIED = new Answer.Refusal(1227, "42000", "Access denied; you need PROCESS");
 
     private final List<List<@Nullable String>> processList = new CopyOnWriteArrayList<>();
 
@@ -172,5 +173,16 @@ class MySqlSessionCounterTest {
         addSessions(2, "shop", "Query", 1, state, "select * from orders");
 
         assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(1, false));
+    }
+
+    /** Regression: eight idle parallel appliers filled a capacity of 8. */
+    @ParameterizedTest
+    @CsvSource({"0, 4", "1, 14", "2, 16"})
+    void coarseCountLeavesOutTheReplicationThreadsOfMariaDb(String channels, String threads) throws ServerException {
+        answers.put("innodb_cmp", DENIED);
+        answers.put("slave_parallel_threads", number("8"));
+        setThreadStatus(threads, channels);
+
+        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(3, true));
     }
 }

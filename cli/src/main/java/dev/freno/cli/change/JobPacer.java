@@ -34,7 +34,9 @@ final class JobPacer {
         this.run = run;
         Long maxRate = timing.maxRate();
         this.rateLimit = maxRate == null ? null : new RowRateLimit(maxRate, System.nanoTime());
-        this.load = change.throttling().givesWayToApplication() ? new SessionSampler(run) : null;
+        this.load = change.throttling().givesWayToApplication()
+                ? new SessionSampler(run, change.throttling().service() != null)
+                : null;
     }
 
     /** Returns how long {@code --gentle} pauses after a chunk: as long as the chunk took, up to {@code --chunk-time}. */

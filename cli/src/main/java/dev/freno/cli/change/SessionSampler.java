@@ -4,6 +4,7 @@ import dev.freno.change.ChangeJob;
 import dev.freno.change.session.DatabaseSession;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.cli.change.pace.CrowdNote;
 import dev.freno.cli.change.pace.JobSessionFilter;
 import dev.freno.cli.change.pace.SpeedController;
 import dev.freno.server.net.SessionCounter;
@@ -25,6 +26,7 @@ final class SessionSampler {
     private static final long WAITING_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final RunContext run;
+    private final boolean asksService;
     private final SessionCounter counter;
     private final SpeedController controller;
     private final JobSessionFilter jobFilter = new JobSessionFilter();
@@ -36,8 +38,9 @@ final class SessionSampler {
     private boolean hasSampleOfChunk;
     private boolean isRefused;
 
-    SessionSampler(RunContext run) {
+    SessionSampler(RunContext run, boolean asksService) {
         this.run = run;
+        this.asksService = asksService;
         this.counter = run.database().sessionCounter();
         this.controller = new SpeedController(counter.sensitivity());
     }
@@ -60,6 +63,9 @@ final class SessionSampler {
             sampleBetweenChunks(job, controller::recordSampleInChunk);
         }
         hasSampleOfChunk = false;
+        if (controller.isSlowedByCrowd()) {
+            run.view().printLineOnce(CrowdNote.describe(asksService));
+        }
         return isRefused ? Duration.ZERO : controller.pauseAfter(chunkTime);
     }
 

@@ -14,7 +14,10 @@ public final class SpeedController {
     public static final double MIN_SPEED = 0.1;
 
     /** Above this number of working sessions, a job slows down whatever is normal. At twice as many, it is at a tenth. */
-    private static final int CROWD = 20;
+    static final int CROWD = 20;
+
+    /** A crowd is reported after this time, which outlasts a burst, and suffices to recognise an exhausted pool. */
+    private static final double SECONDS_OF_LASTING_CROWD = 5;
 
     /**
      * The same as {@link #CROWD}, for a number of working sessions that hardly varies. That is the sign of an exhausted
@@ -95,6 +98,7 @@ public final class SpeedController {
     private double churn;
     private double recentSessions;
     private int waitingSessions;
+    private double secondsInCrowd;
     private boolean isBackgroundQueryRunning;
 
     /** @param sensitivity see {@link SessionCounter#sensitivity} */
@@ -159,6 +163,9 @@ public final class SpeedController {
         recentSessions += (sessions - recentSessions) * Math.max(SMOOTHING, 1.0 / samples);
         lastSample = sessions;
         pool.addSample(sessions, seconds);
+        boolean isCrowd = recentSessions - waitingSessions > CROWD && !pool.isExhausted();
+        // A job that was held for a minute has taken no samples meanwhile.
+        secondsInCrowd = isCrowd ? secondsInCrowd + Math.min(1, elapsedSeconds) : 0;
         // The normal count cannot be measured again now, so the last measurement stays valid.
         if (!isBackgroundQueryRunning && !pool.isExhausted()) {
             normal.advance(elapsedSeconds);
@@ -195,6 +202,14 @@ public final class SpeedController {
         double constant = samples < SAMPLES_FOR_CHURN ? 0 : working - 2 * meanChurn * meanChurn;
         double excess = Math.max(working / CROWD, constant / CONSTANT_CROWD) - 1;
         return excess > 0 ? 1 - (1 - MIN_SPEED) * excess : 1;
+    }
+
+    /**
+     * Whether the number of working sessions has been above {@link #CROWD} for some seconds. An exhausted pool is no such
+     * crowd, because it slows the job on a server of any size.
+     */
+    public boolean isSlowedByCrowd() {
+        return secondsInCrowd >= SECONDS_OF_LASTING_CROWD;
     }
 
     /** Whether the application's pool may be exhausted, so that the caller should call {@link #recordRecentRequests}. */

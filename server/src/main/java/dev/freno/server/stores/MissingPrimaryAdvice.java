@@ -4,7 +4,7 @@ import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.topology.ServerStatus;
-import java.util.Comparator;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Explains why a store with a capacity has no primary whose sessions freno can count. Guarded by the store's lock. */
@@ -55,17 +55,14 @@ final class MissingPrimaryAdvice {
     }
 
     private String explainUnknownPrimary() {
-        String cause = servers.probedServers().values().stream()
-                .sorted(Comparator.comparing(server -> server.key))
-                .<String>mapMulti((server, causes) -> {
-                    ServerStatus status = server.replicationStatus();
-                    if (status != null && status.refusal() != null) {
-                        causes.accept("freno cannot find the primary without the replication status of " + server.key
-                                + ": " + status.note());
-                    }
-                })
-                .findFirst()
-                .orElse("freno has not found the primary. Check that the store's hosts replicate from one primary");
-        return cause + (isMySql ? ". Alternatively, name the primary " + KEY_PRIMARY : "");
+        String alternative = isMySql ? ". Alternatively, name the primary " + KEY_PRIMARY : "";
+        for (ProbedServer server : new TreeMap<>(servers.probedServers()).values()) {
+            ServerStatus status = server.replicationStatus();
+            if (status != null && status.refusal() != null) {
+                return "freno cannot find the primary without the replication status of " + server.key + ": "
+                        + status.note() + alternative;
+            }
+        }
+        return "freno has not found the primary. Check that the store's hosts replicate from one primary" + alternative;
     }
 }

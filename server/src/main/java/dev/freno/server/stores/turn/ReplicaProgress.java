@@ -36,7 +36,7 @@ public sealed interface ReplicaProgress {
         PROBE_FAILED
     }
 
-    /** Returns as what a worker's request is decided. The limits that no turn follows apply as to a plain check. */
+    /** Returns the origin of a worker's request. A limit that the turns do not follow refuses it like a plain check. */
     default CheckOrigin originOfWorkers() {
         if (this == Unmeasured.NO_TURNS) {
             return CheckOrigin.CLIENT;

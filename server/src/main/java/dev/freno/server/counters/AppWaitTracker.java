@@ -46,7 +46,7 @@ final class AppWaitTracker {
     private long grantedTurns;
     private long noTurnMillis;
 
-    /** Whether the app's last check was allowed, shortly before or during the present overload of the primary. */
+    /** Whether the app's last check came shortly before or during the present overload of the primary, and was not refused. */
     private boolean mayBeBlocked;
 
     /** Whether the app took turns at its last check, which the recent samples no longer show once the app is blocked. */

@@ -50,7 +50,11 @@ final class CapacityDiagnosis {
     private boolean hasDrainedSincePeak;
     private int refills;
 
-    /** @param hasPlainApps whether an app that no rule holds sends plain checks */
+    /**
+     * Records the load by which the primary's gate decides.
+     *
+     * @param hasPlainApps whether an app that no rule holds sends plain checks
+     */
     void recordSample(PrimaryLoad load, boolean hasPlainApps, long nowNanos) {
         if (load.capacity() == 0 || !hasSeenRoom) {
             usualSessions = load.usualSessions();

@@ -108,6 +108,8 @@ class OverloadReportsTest {
         assertThat(node.get(CHECK + "?worker=w1").status()).isEqualTo(200);
         sampleSessions(17, 200);
 
-        assertThat(listApps()).map(AppAtWork::turnShare).containsExactly(0.0);
+        assertThat(listApps())
+                .singleElement()
+                .satisfies(app -> assertThat(app.turnShare()).isZero());
     }
 }

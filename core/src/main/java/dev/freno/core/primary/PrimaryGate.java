@@ -25,6 +25,9 @@ public final class PrimaryGate {
      */
     private static final double LONGEST_YIELD_SECONDS = 1;
 
+    /** Counts stay frequent for this many seconds after several workers have run or waited at once. */
+    private static final double SEVERAL_WORKERS_SECONDS = 1;
+
     private RoomGuess guess = new RoomGuess(null);
     private FollowerCounts followerCounts = new FollowerCounts();
     /** 0 if the store has no capacity. */
@@ -42,6 +45,7 @@ public final class PrimaryGate {
     private double countedAt = Double.NEGATIVE_INFINITY;
     private double withinCapacityAt;
     private double requestedAt = Double.NEGATIVE_INFINITY;
+    private double severalWorkersAt = Double.NEGATIVE_INFINITY;
     private double restUntil = Double.NEGATIVE_INFINITY;
 
     /** Sets how many sessions the primary can serve at once; 0 if that is unknown */
@@ -136,8 +140,18 @@ public final class PrimaryGate {
         return guess.isLookingForHiddenQueue();
     }
 
-    /** Returns whether one count a second is too rare even for a single worker. */
+    /** Records how many workers have a turn or wait for one. */
+    public void recordWorkers(int workers, double now) {
+        if (workers > 1) {
+            severalWorkersAt = now;
+        }
+    }
+
+    /** Returns whether the primary might have to limit the turns, for which one count a second is too rare. */
     public boolean needsFrequentCounts(double now) {
+        if (now - severalWorkersAt < SEVERAL_WORKERS_SECONDS) {
+            return true;
+        }
         boolean hasWorkers = now - requestedAt < MAX_REST;
         return capacity > 0 ? hasWorkers : guess.needsFirstCounts() || (hasWorkers && guess.needsFrequentCounts(now));
     }

@@ -24,6 +24,8 @@
  *   <li>Each app's {@link dev.freno.core.primary.ChunkTrial} tests whether the app's chunks wait in that queue.
  * </ul>
  *
+ * <p>{@link dev.freno.core.primary.CountSchedule} has the intervals of the counts, for nodes and for the simulator alike.
+ *
  * <p>For example, an application usually has 2 active sessions, and six apps start one worker each. The next counts show
  * 14 sessions, of which 8 are the application's. That is more than 5, so no turn starts until a count shows at most 5.
  * The turns then start one by one. If the 8 sessions are new reports instead, the floor lets a few chunks run. Those

@@ -65,6 +65,11 @@ public final class TurnLedger {
         }
     }
 
+    /** Records how many workers of all apps wait for a turn, because several workers need frequent counts of the sessions. */
+    public void recordWaitingWorkers(int waiting, double now) {
+        primary.recordWorkers(waiting + running, now);
+    }
+
     /** Returns what keeps a waiting worker of the app from a turn, and records that demand. */
     public TurnLimit requestRoom(AppTurns app, double now) {
         if (app.mayBeNewJob(replicas.usualDelay(), now)) {

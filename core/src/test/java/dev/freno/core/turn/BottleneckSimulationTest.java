@@ -38,6 +38,7 @@ class BottleneckSimulationTest {
         boolean stalls;
         double stallsAt = 10;
         boolean hasElection;
+        double roundTrip;
         double idleUntil = Double.NEGATIVE_INFINITY;
 
         Scene(String name) {
@@ -71,6 +72,8 @@ class BottleneckSimulationTest {
                     seconds = 900;
                 }
                 case "election" -> hasElection = true;
+                case "10-ms" -> roundTrip = 0.01;
+                case "30-ms" -> roundTrip = 0.03;
                 case "reports" -> reports = 6;
                 case "backup" -> {
                     reports = 4;
@@ -106,6 +109,8 @@ class BottleneckSimulationTest {
             store.threshold = 3; // allows the longest reuse of turns, as on a primary without replicas
             store.idleCountInterval = 1;
             store.chunkJitter = 0.3;
+            store.roundTrip = () -> roundTrip;
+            store.probesOnConnection = 3; // the sessions, the position and the written bytes
             store.electionAt = hasElection ? stallsAt + 3 : Double.POSITIVE_INFINITY;
             store.primary = createPrimary(store.time);
             for (int i = 0; i < apps; i++) {
@@ -243,6 +248,21 @@ class BottleneckSimulationTest {
     @CsvSource({"large election", "large six-apps election", "calm reports election"})
     void electionBesideAPrimaryWithRoomSlowsJobsLittle(String scene) {
         assertScene(scene, false, 0.1, 0.7);
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            scene,                     capacity, p95, share
+            blocks 10-ms,              true,     0.2, 0.7
+            blocks 30-ms,              true,     0.2, 0.6
+            six-apps 30-ms,            false,    0.6, 0.5
+            six-apps small-pool 10-ms, false,    1.5, 0.4
+            six-apps small-pool 30-ms, false,    2,   0.4
+            large 30-ms,               false,    0.1, 0.85
+            """)
+    void distantNodeProtectsTheApplication(String scene, boolean hasCapacity, double maxP95, double minShare) {
+        // The node took its round trip for the server's work, and so counted only twice a second at 30 ms.
+        assertScene(scene, hasCapacity, maxP95, minShare);
     }
 
     @Test

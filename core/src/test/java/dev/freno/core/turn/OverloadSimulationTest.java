@@ -151,7 +151,8 @@ class OverloadSimulationTest {
         SceneRuns.ofFewerSeeds(store -> {
                     addJob(store, Gate.WAIT, 16, 0.08);
                     store.applicationSessions = _ -> sessions;
-                    store.countTime = chunks -> store.time.jitter(distance + delayPerChunk * chunks, 0.5);
+                    store.roundTrip = () -> store.time.jitter(distance, 0.5);
+                    store.countTime = chunks -> store.time.jitter(delayPerChunk * chunks, 0.5);
                 })
                 .assertBetween("chunks at once", run -> run.appliedWork() / run.seconds, minChunks, maxChunks);
     }

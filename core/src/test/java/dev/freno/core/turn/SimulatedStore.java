@@ -2,6 +2,7 @@ package dev.freno.core.turn;
 
 import dev.freno.core.backlog.Backlog;
 import dev.freno.core.backlog.BacklogEstimator;
+import dev.freno.core.primary.CountSchedule;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.turn.SimulatedApp.Gate;
 import java.util.ArrayDeque;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.IntToDoubleFunction;
 
@@ -28,8 +30,13 @@ final class SimulatedStore {
     /** By the number of running chunks: the mean of the application's active sessions. */
     IntToDoubleFunction applicationSessions = _ -> 0.02;
 
-    /** By the number of running chunks: how long a count of the sessions takes. */
+    /** By the number of running chunks: how long the primary needs for a count of the sessions. */
     IntToDoubleFunction countTime = _ -> 0.001;
+
+    /** The time that the network adds to a query of the primary. */
+    DoubleSupplier roundTrip = () -> 0;
+    /** How many kinds of probes use the connection of the counts, each for one round trip. */
+    int probesOnConnection = 1;
 
     /** If set, the chunks share a disk with an application. */
     SimulatedPrimary primary;
@@ -91,7 +98,9 @@ final class SimulatedStore {
     private final Deque<Consumer<Boolean>> delayedChecks = new ArrayDeque<>();
     private int workerIds;
     private double sessionsCountedAt = Double.NEGATIVE_INFINITY;
-    private double severalWorkersAt = Double.NEGATIVE_INFINITY;
+    private double connectionFreeAt = Double.NEGATIVE_INFINITY;
+    private CountSchedule schedule;
+    private int workersWaitingForTurns;
 
     /** @param paces false for a node that only compares the lag with the threshold */
     SimulatedStore(long seed, boolean paces) {
@@ -135,7 +144,8 @@ final class SimulatedStore {
         backlog = new BacklogEstimator(new InstanceKey("db2", 3306), threshold);
         time.repeat(0.01 * threshold, this::countBytes);
         time.repeat(0.05, this::probeReplica);
-        time.repeat(0.05, this::countSessions);
+        schedule = new CountSchedule(idleCountInterval);
+        time.repeat(CountSchedule.FREQUENT_INTERVAL, this::countSessionsIfDue);
         time.repeat(0.01, this::runTimer);
         time.after(-time.now, () -> primaryQueries = 0);
         if (Double.isFinite(electionAt)) {
@@ -164,6 +174,7 @@ final class SimulatedStore {
         }
         primaryQueries++;
         positions.add(time.now);
+        schedule.recordRoundTrip(roundTrip.getAsDouble());
     }
 
     private void probeReplica() {
@@ -208,16 +219,34 @@ final class SimulatedStore {
         admitWorkers();
     }
 
-    private void countSessions() {
-        boolean isFrequent =
-                time.now - severalWorkersAt <= 1 || ledger.primary().needsFrequentCounts(time.clock());
-        if (time.now < countsFrom || (!isFrequent && time.now - sessionsCountedAt < idleCountInterval)) {
+    /** Runs at the schedule's shortest interval, and counts if the schedule asks for no longer one. */
+    private void countSessionsIfDue() {
+        double interval = schedule.interval(ledger.primary().needsFrequentCounts(time.clock()));
+        boolean isDue = interval == CountSchedule.FREQUENT_INTERVAL || time.now - sessionsCountedAt >= interval;
+        if (time.now < countsFrom || !isDue || time.now < connectionFreeAt) {
             return;
         }
         sessionsCountedAt = time.now;
         primaryQueries++;
-        ledger.recordActiveSessions(
-                drawActiveSessions(), ledger.possibleChunks(), countTime.applyAsDouble(runningChunks), time.clock());
+        int chunksBefore = ledger.possibleChunks();
+        double networkTime = roundTrip.getAsDouble();
+        connectionFreeAt = time.now + probesOnConnection * networkTime;
+        crossNetwork(networkTime / 2, () -> {
+            int sessions = drawActiveSessions();
+            double queryTime = networkTime + countTime.applyAsDouble(runningChunks);
+            crossNetwork(networkTime / 2, () -> {
+                ledger.recordActiveSessions(sessions, chunksBefore, queryTime, time.clock());
+                schedule.recordCount(queryTime);
+            });
+        });
+    }
+
+    private void crossNetwork(double seconds, Runnable onArrival) {
+        if (seconds == 0) {
+            onArrival.run();
+        } else {
+            time.after(seconds, onArrival);
+        }
     }
 
     /** The application's sessions have a Poisson distribution. */
@@ -289,6 +318,7 @@ final class SimulatedStore {
         ledger.endTurn(worker, false, time.clock());
         ledger.recordArrival(app.turns, time.clock());
         waiting.computeIfAbsent(app, _ -> new ArrayDeque<>()).add(worker);
+        workersWaitingForTurns += app.gate == Gate.PLAIN ? 0 : 1;
         ledger.recordLag(time.now - probedPosition, threshold, backlogFill, time.clock());
         admitWorkers();
     }
@@ -308,8 +338,8 @@ final class SimulatedStore {
         while (!candidates.isEmpty()) {
             SimulatedApp app = candidates.remove();
             boolean takesTurns = paces && app.gate != Gate.PLAIN;
-            if (takesTurns && waiting.get(app).size() + ledger.possibleChunks() > 1) {
-                severalWorkersAt = time.now;
+            if (takesTurns) {
+                ledger.recordWaitingWorkers(workersWaitingForTurns, time.clock());
             }
             TurnLimit limit = takesTurns ? ledger.requestRoom(app.turns, time.clock()) : TurnLimit.NONE;
             if (takesTurns ? limit != TurnLimit.NONE : !checkPlainly()) {
@@ -320,6 +350,7 @@ final class SimulatedStore {
             }
             Deque<String> workers = waiting.remove(app);
             String worker = workers.remove();
+            workersWaitingForTurns -= app.gate == Gate.PLAIN ? 0 : 1;
             boolean isUnlimited = time.now - limitedAt.getOrDefault(app, 0.0) > 1;
             app.work(worker, takesTurns ? ledger.grantTurn(app.turns, worker, isUnlimited, time.clock()) : 0);
             if (!workers.isEmpty()) {

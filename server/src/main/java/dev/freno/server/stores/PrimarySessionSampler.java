@@ -1,6 +1,7 @@
 package dev.freno.server.stores;
 
 import dev.freno.core.check.SessionCount;
+import dev.freno.core.primary.CountSchedule;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
@@ -10,41 +11,18 @@ import dev.freno.server.stores.probe.ProbeIntervals;
 import dev.freno.server.stores.probe.ProbeRequest;
 import dev.freno.server.stores.probe.ProbeResult;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the counts of a primary's active sessions, and passes them to the store's turns and to its plain checks.
- * Guarded by the store's lock.
+ * Requests counts of a primary's active sessions by a {@link CountSchedule}, and passes them to the store's turns and to its
+ * plain checks. Guarded by the store's lock.
  */
 final class PrimarySessionSampler {
-    /** The interval at which the application's normal load is measured. */
-    private static final long IDLE_NANOS = Duration.ofSeconds(1).toNanos();
-
-    /** The interval while the primary may have to limit jobs. */
-    private static final long FREQUENT_NANOS = Duration.ofMillis(50).toNanos();
-
     /** For how long counts stay frequent after a request. A refused client gets a {@code Retry-After} of one second. */
     private static final long DEMAND_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /**
-     * The server lists all its sessions for a count, so with thousands of sessions, the counts are further apart. This
-     * factor keeps them below a tenth of a core, although most counts take longer than the quickest one.
-     */
-    private static final int PAUSE_PER_QUERY_TIME = 16;
-
-    /** The quickest of this many counts shows their cost. On an overloaded primary, the others have waited for a core. */
-    private static final int TIMED_COUNTS = 16;
-
-    /**
-     * The longest pause after a failed count in a store without a capacity. The pauses grow gradually, because a count
-     * can also time out on an overloaded primary, when it is needed most.
-     */
-    private static final long MAX_RETRY_NANOS = Duration.ofMinutes(1).toNanos();
-
     private static final long NOT_COUNTED = -1;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     private final LiveStore live;
     private final ProbedServers servers;
@@ -57,10 +35,9 @@ final class PrimarySessionSampler {
     /** PostgreSQL shows the transactions that wait for a core between two statements, but MySQL and MariaDB do not. */
     private final boolean hidesWaitsForCores;
 
-    private final Deque<Long> queryNanos = new ArrayDeque<>();
+    private final CountSchedule schedule = new CountSchedule(CountSchedule.IDLE_INTERVAL);
     private @Nullable CountedServer countedServer;
     private long countedNanos = NOT_COUNTED;
-    private long pauseNanos = FREQUENT_NANOS;
     private long demandUntilNanos = Long.MIN_VALUE;
     private int chunksBefore;
     private boolean isFrequent;
@@ -95,7 +72,7 @@ final class PrimarySessionSampler {
     }
 
     ProbeRequest nextProbe() {
-        long intervalNanos = isFrequent ? pauseNanos : Math.max(IDLE_NANOS, pauseNanos);
+        long intervalNanos = Math.round(schedule.interval(isFrequent) * NANOS_PER_SECOND);
         if (!intervals.isLeader()) {
             intervalNanos = Math.max(intervalNanos, intervals.baseInterval().toNanos());
         }
@@ -163,23 +140,20 @@ final class PrimarySessionSampler {
                 }
                 live.setSessionCount(new SessionCount.Counted(
                         server.key, sessions, live.turns().countYieldingSessions(), nowNanos));
-                adaptPauseToCost(nowNanos - askedNanos);
+                schedule.recordCount((nowNanos - askedNanos) / NANOS_PER_SECOND);
             }
             case ProbeResult.UncountedSessions(String error) -> {
                 live.setSessionCountProblem("the query fails on " + server.key + " (" + error
                         + "). Check the load on the primary, and the rights of freno's account");
-                pauseNanos = capacity > 0 ? IDLE_NANOS : Math.clamp(2 * pauseNanos, IDLE_NANOS, MAX_RETRY_NANOS);
+                schedule.recordFailure(capacity > 0);
             }
         }
     }
 
-    private void adaptPauseToCost(long latestQueryNanos) {
-        if (queryNanos.size() == TIMED_COUNTS) {
-            queryNanos.removeFirst();
+    /** Records the duration of a probe of a server's position, which costs that server almost nothing. */
+    void recordRoundTrip(ProbedServer server, long nanos) {
+        if (countedServer != null && countedServer.address.equals(server.key)) {
+            schedule.recordRoundTrip(nanos / NANOS_PER_SECOND);
         }
-        queryNanos.addLast(latestQueryNanos);
-        // The first count is slow for other reasons, such as the server's cold caches.
-        long costNanos = queryNanos.size() == 1 ? 0 : Collections.min(queryNanos);
-        pauseNanos = Math.clamp(PAUSE_PER_QUERY_TIME * costNanos, FREQUENT_NANOS, IDLE_NANOS);
     }
 }

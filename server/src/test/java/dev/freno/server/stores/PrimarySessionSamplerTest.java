@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the capacity from the counts to the answers, with a primary, a replica and a simulated clock. */
@@ -33,7 +34,13 @@ class PrimarySessionSamplerTest {
     private static final CheckRequest PURGE = CheckRequest.forWriteCheck("purge", "mysql", "main");
     private static final int CAPACITY = 4;
 
-    private final ScriptedServer primary = new ScriptedServer(1);
+    private int roundTripMillis;
+    private final ScriptedServer primary = new ScriptedServer(1) {
+        @Override
+        void afterAnswer() {
+            advance(roundTripMillis);
+        }
+    };
     private final ScriptedServer replica = new ScriptedServer(2).replicatingFrom(primary);
     private final SteppedStore.Setup setup = new SteppedStore.Setup();
     private final EmbeddedChannel loop = new EmbeddedChannel();
@@ -199,6 +206,24 @@ class PrimarySessionSamplerTest {
         assertThat(countsInOneSecond()).isEqualTo(20);
         advance(2000);
         assertThat(countsInOneSecond()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            round trip, work, fewest counts, most counts
+            0,          1,    20,            20
+            15,         1,    17,            20
+            0,          15,   4,             5
+            15,         15,   3,             5
+            """)
+    void costlyCountsAreRarerButThoseOfADistantNodeAreNot(int roundTrip, int work, int fewest, int most) {
+        // A node paused for 16 times the duration of a count, even if the network caused that duration.
+        roundTripMillis = roundTrip;
+        primary.duringSessionCount = () -> advance(roundTrip + work);
+        start();
+        check();
+
+        assertThat(countsInOneSecond()).isBetween(fewest, most);
     }
 
     @Test

@@ -88,6 +88,7 @@ class ScriptedServer {
 
     ProbeResult.SessionResult sessions = new ProbeResult.UncountedSessions("access denied");
     int sessionCounts;
+    Runnable duringSessionCount = () -> {};
 
     ScriptedServer(int port) {
         this.address = new InstanceKey("db", port);
@@ -200,6 +201,7 @@ class ScriptedServer {
             @Override
             public ProbeResult.SessionResult countActiveSessions() {
                 sessionCounts++;
+                duringSessionCount.run();
                 return sessions;
             }
 

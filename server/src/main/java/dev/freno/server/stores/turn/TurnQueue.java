@@ -79,7 +79,6 @@ public final class TurnQueue {
     private long grantedNanos = LONG_AGO;
     private boolean hasTimer;
     private volatile boolean hasPlainWrite;
-    private long severalWorkersAtNanos = LONG_AGO;
 
     /**
      * The state of the store at one instant.
@@ -243,9 +242,7 @@ public final class TurnQueue {
     /** Grants one turn, and moves the app to the end of the rotation. Returns false if the app must wait. */
     private boolean serveFirstWaiter(App app, StoreView store, List<Reply> replies) {
         double now = toSeconds(store.nowNanos);
-        if (waiting + ledger.possibleChunks() > 1) {
-            severalWorkersAtNanos = store.nowNanos;
-        }
+        ledger.recordWaitingWorkers(waiting, now);
         TurnLimit limit = isHeldByRequiredPrimary(app, store) ? TurnLimit.PRIMARY : ledger.requestRoom(app.turns, now);
         if (limit != TurnLimit.NONE) {
             app.limit = limit;
@@ -395,8 +392,7 @@ public final class TurnQueue {
 
     /** Returns whether the primary might have to limit the turns, for which one count a second is too rare. */
     public synchronized boolean needsFrequentCounts(long nowNanos) {
-        return nowNanos - severalWorkersAtNanos < RECENT_NANOS
-                || ledger.primary().needsFrequentCounts(toSeconds(nowNanos));
+        return ledger.primary().needsFrequentCounts(toSeconds(nowNanos));
     }
 
     /** Forgets all counts of sessions, because they were another server's. */

@@ -11,14 +11,29 @@ public final class ChunkTrial {
     /** Beside an exhausted pool of 16, four turns are a fifth slower than one. */
     private static final double TOLERATED_SLOWDOWN = 1.12;
 
+    /** The few chunks from before a surge have changed other rows, so later chunks may take this many times as long. */
+    private static final double TOLERATED_DRIFT = 1.12;
+
+    /** Chunks that become this many times as quick were first timed during a stall. */
+    private static final double SPEEDUP_AFTER_STALL = 2;
+
     /** The turns grow by this factor, so that a slowdown is large enough to be seen. */
     private static final int GROWTH = 2;
 
     /** The rests after failed trials are the powers of this many seconds, because the first failure may be chance. */
     private static final double REST_BASE = 5;
 
+    /** The chunks in a sample outside of a surge. */
+    private static final int CHUNKS_BEFORE_SURGE = 10;
+
     /** The chunks in a sample, for each turn that runs at once. More would keep a harmless job at the floor for long. */
     private static final int CHUNKS_PER_TURN = 5;
+
+    /** So many chunks complete a sample in a surge, however many turns run. */
+    private static final int SUFFICIENT_CHUNKS = 10;
+
+    /** A sample in a surge lasts at least this many seconds, because short chunks may all fall into one lull. */
+    private static final double MIN_SAMPLE_SECONDS = 1;
 
     /** Outside of trials, an app times one chunk in this many seconds. A timed turn cannot be reused, which costs a request. */
     private static final double TIMING_INTERVAL = 1;
@@ -103,9 +118,8 @@ public final class ChunkTrial {
         sample = sample.plus(now - startedAt);
         if (!isSurging) {
             before = sample.size() >= before.size() ? sample : before;
-            sample = sample.size() < GROWTH * CHUNKS_PER_TURN ? sample : Sample.EMPTY;
-        } else if (sample.size() >= CHUNKS_PER_TURN * Math.min(mostRunning, GROWTH)
-                && now - sampleSince > TIMING_INTERVAL) {
+            sample = sample.size() < CHUNKS_BEFORE_SURGE ? sample : Sample.EMPTY;
+        } else if (isSampleComplete(now)) {
             if (allowedTurns <= 1) {
                 judgeSingleTurn(surge, now);
             } else {
@@ -117,12 +131,16 @@ public final class ChunkTrial {
         }
     }
 
+    private boolean isSampleComplete(double now) {
+        int chunks = Math.min(CHUNKS_PER_TURN * mostRunning, SUFFICIENT_CHUNKS);
+        return sample.size() >= chunks && now - sampleSince > MIN_SAMPLE_SECONDS;
+    }
+
     private boolean allowsOneTurn(Surge surge) {
         if (before.size() == 0) {
             return surge.isLikeBackgroundWork(); // the job has started during the surge
         }
-        // The few chunks from before the surge have changed other rows, so the tolerance applies twice.
-        return !isSlowerThan(TOLERATED_SLOWDOWN * before.mean() + before.standardError());
+        return !isSlowerThan(TOLERATED_DRIFT * before.mean() + before.standardError());
     }
 
     private void judgeSingleTurn(Surge surge, double now) {
@@ -134,7 +152,7 @@ public final class ChunkTrial {
 
     private void judgeSeveralTurns(double now) {
         // Much quicker chunks show that the turns were tried during a stall, which hid their effect on each other.
-        if (isSlowerThan(singleChunkTime) || sample.mean() < singleChunkTime / GROWTH) {
+        if (isSlowerThan(singleChunkTime) || sample.mean() < singleChunkTime / SPEEDUP_AFTER_STALL) {
             fail(now);
         } else if (mostRunning > provenTurns && sample.mean() <= TOLERATED_SLOWDOWN * singleChunkTime) {
             provenTurns = Math.min(mostRunning, allowedTurns);

@@ -12,14 +12,23 @@ final class ConcurrencyLimit {
     /** A longer rest would keep a job slow long after the application has calmed down. */
     private static final double MAX_REST = 8;
 
-    /** A harm divides the limit and multiplies the rest by this factor, as in TCP. */
-    private static final int BACKOFF = 2;
+    /** A harm divides the limit by this number, as in TCP. */
+    private static final int LIMIT_DIVISOR = 2;
+
+    /** A harm multiplies the rest by this factor. */
+    private static final int REST_FACTOR = 2;
 
     /** The step from one turn to two doubles the jobs' load, so the rests before that step are this much longer. */
     private static final double CAUTION_AT_ONE_TURN = 2.5;
 
-    /** After a harm, the limit grows and the rest shrinks by this share, so that an attempt overshoots little. */
-    private static final double STEP = 0.25;
+    /** After a harm, the limit grows by only this share, so that an attempt overshoots little. */
+    private static final double GROWTH_SHARE = 0.25;
+
+    /** Each decision without harm divides the next rest by this number. */
+    private static final double REST_DIVISOR = 1.25;
+
+    /** After two seconds of frequent counts, their mean decides, however close it is to the tolerated sessions. */
+    private static final int SUFFICIENT_COUNTS = 40;
 
     private final UsualSessions usual;
     private Sample counts = Sample.EMPTY;
@@ -72,19 +81,19 @@ final class ConcurrencyLimit {
         double varianceOfBursts = Math.max(Math.max(usual.variance(), counts.variance()), counts.mean());
         double errorOfBursts = Math.sqrt(varianceOfBursts / counts.size());
         return counts.size() == 1
-                || (counts.size() < Sample.SUFFICIENT_COUNTS
+                || (counts.size() < SUFFICIENT_COUNTS
                         && excess > -error
                         && excess <= Sample.SIGNIFICANCE * errorOfBursts);
     }
 
     private void halve(int running, boolean wasHarmed, double now) {
-        int fewer = Math.max(1, Math.min(turns, running) / BACKOFF);
+        int fewer = Math.max(1, Math.min(turns, running) / LIMIT_DIVISOR);
         if (turns == 1) {
             rest = Math.max(rest, MIN_REST);
         } else if (fewer == 1) {
-            rest = CAUTION_AT_ONE_TURN * Math.min(BACKOFF * Math.max(rest, MIN_REST), MAX_REST);
+            rest = CAUTION_AT_ONE_TURN * Math.min(REST_FACTOR * Math.max(rest, MIN_REST), MAX_REST);
         } else if (!wasHarmed) {
-            rest = Math.clamp(BACKOFF * rest, MIN_REST, MAX_REST);
+            rest = Math.clamp(REST_FACTOR * rest, MIN_REST, MAX_REST);
         }
         restUntil = Math.max(restUntil, now + (turns == 1 ? MIN_REST : rest));
         turns = fewer;
@@ -92,8 +101,8 @@ final class ConcurrencyLimit {
 
     private void grow() {
         if (hasHeldWorkers) {
-            turns += rest < MIN_REST ? turns : (int) Math.ceil(STEP * turns);
+            turns += rest < MIN_REST ? turns : (int) Math.ceil(GROWTH_SHARE * turns);
         }
-        rest /= 1 + STEP;
+        rest /= REST_DIVISOR;
     }
 }

@@ -31,6 +31,15 @@ final class MeasuringPause {
     /** Sessions that were the jobs' own are checked again after this many seconds, because the chunks may have changed. */
     private static final double CHECK_SECONDS = 30;
 
+    /** A check waits for this many seconds, which spares short jobs, and those whose turns are still growing in number. */
+    private static final double CHECK_DELAY_SECONDS = 3;
+
+    /** So few turns cannot hide a queue, even if none of them has a session. */
+    static final int FEW_TURNS = 2;
+
+    /** The weight of the latest count in the recent sessions, and in the turns that lack a session. */
+    private static final double GAIN = 0.15;
+
     private final UsualSessions usual;
     private final Surge surge;
     private Phase phase = Phase.NONE;
@@ -74,8 +83,8 @@ final class MeasuringPause {
     /** Begins a check if the sessions could include a queue. */
     void requestCheck(double now) {
         double explained = now - checkedAt < CHECK_SECONDS ? sessionsOfJobs : 0;
-        // The delay spares short jobs, and those whose turns are still growing in number.
-        boolean mayHideQueue = now - lackSeenAt > MAX_DRAIN_SECONDS && recentSessions - explained > usual.queueLevel();
+        boolean mayHideQueue =
+                now - lackSeenAt > CHECK_DELAY_SECONDS && recentSessions - explained > usual.queueLevel();
         if (mayHideQueue && !surge.isOn() && begin(Phase.CHECKING, now)) {
             sessionsOfJobs = 0;
             checkedAt = now;
@@ -109,8 +118,8 @@ final class MeasuringPause {
 
     /** @param quietSeconds for how long no turn has run */
     void recordCount(int sessions, int chunks, double quietSeconds, double now) {
-        turnsWithoutSession += Surge.GAIN * (chunks + usual.mean() - sessions - turnsWithoutSession);
-        if (chunks > 0 && turnsWithoutSession > UsualSessions.FEW_SESSIONS) {
+        turnsWithoutSession += GAIN * (chunks + usual.mean() - sessions - turnsWithoutSession);
+        if (chunks > 0 && turnsWithoutSession > FEW_TURNS) {
             lackSeenAt = Math.min(lackSeenAt, now);
         }
         hasJustDrained = quietSeconds > 0 && usual.showsNoQueue(sessions);
@@ -122,7 +131,7 @@ final class MeasuringPause {
                     case COUNTING -> count(sessions, now);
                 };
         // Short chunks have all ended by the first count of a check, so check() needs the mean from before this count.
-        recentSessions += Surge.GAIN * (sessions - recentSessions);
+        recentSessions += GAIN * (sessions - recentSessions);
         if (isOn() && next == Phase.NONE) {
             allowedAt = now + WORK_PER_PAUSE * (now - beganAt);
         }

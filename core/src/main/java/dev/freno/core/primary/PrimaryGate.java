@@ -16,6 +16,9 @@ public final class PrimaryGate {
     /** A turn that a stall has prolonged must not stop the jobs for minutes. */
     private static final double MAX_REST = 10;
 
+    /** A store has workers for this many seconds after a request for a turn. The next chunk usually comes sooner. */
+    private static final double WORKER_SECONDS = 10;
+
     /** Reports show the mean sessions of about this many seconds, because single counts scatter widely. */
     private static final double REPORTED_SECONDS = 0.5;
 
@@ -152,7 +155,7 @@ public final class PrimaryGate {
         if (now - severalWorkersAt < SEVERAL_WORKERS_SECONDS) {
             return true;
         }
-        boolean hasWorkers = now - requestedAt < MAX_REST;
+        boolean hasWorkers = now - requestedAt < WORKER_SECONDS;
         return capacity > 0 ? hasWorkers : guess.needsFirstCounts() || (hasWorkers && guess.needsFrequentCounts(now));
     }
 

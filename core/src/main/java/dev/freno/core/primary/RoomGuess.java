@@ -10,8 +10,11 @@ final class RoomGuess {
     /** After a surge, the turns that start between two counts grow by this factor, which doubles them in 0.4 s. */
     private static final double START_GROWTH = 1.1;
 
-    /** For this many seconds, a high count or a held worker is recent. The next chunk or attempt comes sooner. */
-    private static final double RECENT_SECONDS = 10;
+    /** Counts stay frequent for this many seconds after a high count, because the next chunk may cause another one. */
+    private static final double WATCHFUL_SECONDS = 10;
+
+    /** Workers count as held without a break if the next one is held within this many seconds. */
+    private static final double MAX_GAP_IN_HOLD = 10;
 
     /** A new node takes this many counts of a busy application quickly, because a few counts can be far off the mean. */
     private static final int FIRST_COUNTS = 100;
@@ -45,7 +48,7 @@ final class RoomGuess {
         }
         boolean hasRoom = hasRoom(demand, now);
         if (!hasRoom) {
-            heldSince = now - heldAt > RECENT_SECONDS ? now : heldSince;
+            heldSince = now - heldAt > MAX_GAP_IN_HOLD ? now : heldSince;
             heldAt = now;
             wasHeldSinceLastStart = true;
         } else if (!surge.isLatestCountHigh() || (demand.trial().hasPassed() && !surge.isSevere())) {
@@ -53,7 +56,7 @@ final class RoomGuess {
         }
         if (surge.hasBecomeUsual() || (wasHeldSinceLastStart && limit.isHarmed())) {
             pause.requestMeasurement(now);
-        } else if (demand.running() > UsualSessions.FEW_SESSIONS) {
+        } else if (demand.running() > MeasuringPause.FEW_TURNS) {
             pause.requestCheck(now);
         }
         return !pause.isOn() && (hasRoom || isFloorDue);
@@ -103,7 +106,7 @@ final class RoomGuess {
         if (!usual.isKnown()) {
             recordFirstCount(applicationSessions, elapsed);
         } else if (quietSeconds > MeasuringPause.MAX_DRAIN_SECONDS && mayLearn) {
-            usual.recordCount(applicationSessions, Math.min(1, elapsed));
+            usual.recordCount(applicationSessions, elapsed);
         }
         if (quietSeconds > MeasuringPause.MAX_DRAIN_SECONDS) {
             cores.acceptLatestCountAsUsual();
@@ -128,7 +131,7 @@ final class RoomGuess {
     }
 
     private void recordFirstCount(int applicationSessions, double elapsed) {
-        usual.recordCount(applicationSessions, Math.min(1, elapsed));
+        usual.recordCount(applicationSessions, elapsed);
         if (usual.isKnown() && upperBound != null) {
             usual.limitTo(upperBound);
         }
@@ -145,7 +148,7 @@ final class RoomGuess {
     }
 
     boolean needsFrequentCounts(double now) {
-        return pause.isOn() || now - highCountAt < RECENT_SECONDS;
+        return pause.isOn() || now - highCountAt < WATCHFUL_SECONDS;
     }
 
     boolean needsFirstCounts() {
@@ -170,6 +173,6 @@ final class RoomGuess {
     }
 
     double heldSeconds(double now) {
-        return now - heldAt > RECENT_SECONDS ? 0 : heldAt - heldSince;
+        return now - heldAt > MAX_GAP_IN_HOLD ? 0 : heldAt - heldSince;
     }
 }

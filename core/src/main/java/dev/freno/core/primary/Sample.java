@@ -7,9 +7,6 @@ record Sample(int size, double sum, double squares) {
     /** A difference of this many standard errors is rarely chance. */
     static final double SIGNIFICANCE = 2;
 
-    /** Two seconds of frequent counts, which show the sessions' mean and scatter well enough to decide. */
-    static final int SUFFICIENT_COUNTS = 40;
-
     Sample plus(double value) {
         return new Sample(size + 1, sum + value, squares + value * value);
     }

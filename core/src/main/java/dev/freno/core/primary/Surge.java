@@ -6,7 +6,7 @@ package dev.freno.core.primary;
  */
 final class Surge {
     /** The weight of the latest count. A burst in one count is no surge, but an exhausted pool is after two or three. */
-    static final double GAIN = 0.15;
+    private static final double GAIN = 0.15;
 
     /**
      * The squared step between two counts of independent requests averages twice their mean. An exhausted pool, or a
@@ -22,6 +22,18 @@ final class Surge {
 
     /** Turns without a session can hide a surge for this many seconds, so a shorter gap does not restart its time. */
     private static final double MAX_GAP = 3;
+
+    /** For this many seconds after its first count, a node doubts its usual sessions, which may be those of an overload. */
+    private static final double CAUTIOUS_SECONDS = 300;
+
+    /** Two seconds of frequent counts show well enough how the sessions vary. */
+    private static final int COUNTS_FOR_SCATTER = 40;
+
+    /** A surge that has lasted for this many counts without chunks holds all turns, so that its queue can drain. */
+    private static final int COUNTS_BEFORE_REST = 40;
+
+    /** Sessions that stay for this many counts without chunks are no queue that the jobs keep up. */
+    private static final int COUNTS_AFTER_REST = 80;
 
     private final UsualSessions usual;
     private double observedSeconds;
@@ -55,7 +67,7 @@ final class Surge {
         latest = applicationSessions;
         recent += GAIN * (latest - recent);
         observedSeconds += elapsed;
-        double level = observedSeconds < UsualSessions.MEMORY ? usual.cautiousQueueLevel() : usual.queueLevel();
+        double level = observedSeconds < CAUTIOUS_SECONDS ? usual.cautiousQueueLevel() : usual.queueLevel();
         isOn = recent > level - (isOn ? 1 : 0);
         boolean isAboveUsual = isOn && recent > usual.tolerated();
         gapSeconds = isAboveUsual ? 0 : gapSeconds + elapsed;
@@ -97,11 +109,11 @@ final class Surge {
      * can keep that queue from ever emptying.
      */
     private boolean needsRest() {
-        return counts.size() >= Sample.SUFFICIENT_COUNTS && !hasOutlastedRest();
+        return counts.size() >= COUNTS_BEFORE_REST && !hasOutlastedRest();
     }
 
     private boolean hasOutlastedRest() {
-        return counts.size() >= 2 * Sample.SUFFICIENT_COUNTS;
+        return counts.size() >= COUNTS_AFTER_REST;
     }
 
     boolean isLatestCountHigh() {
@@ -124,7 +136,7 @@ final class Surge {
 
     /** Returns whether the sessions vary as independent requests do, and so are no exhausted pool. */
     boolean isOnlyBusier() {
-        return counts.size() >= Sample.SUFFICIENT_COUNTS && steps.squares() > INDEPENDENT_SCATTER * counts.sum();
+        return counts.size() >= COUNTS_FOR_SCATTER && steps.squares() > INDEPENDENT_SCATTER * counts.sum();
     }
 
     void forgetRecentCounts() {

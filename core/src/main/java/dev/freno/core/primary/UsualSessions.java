@@ -8,20 +8,41 @@ final class UsualSessions {
     /** An almost idle application has a session now and then, whatever the jobs do. */
     private static final double TOLERATED_EXTRA = 0.25;
 
+    /** Fewer sessions on average are monitoring and occasional clients, and no application. */
+    private static final double MIN_SESSIONS_OF_APPLICATION = 0.25;
+
     /** The daily rise of an application's load is slower than this factor within the {@link #MEMORY}. */
-    static final double SURGE_FACTOR = 1.5;
+    private static final double SURGE_FACTOR = 1.5;
 
     /** So few sessions are a report or a backup, and no exhausted connection pool. */
-    static final double FEW_SESSIONS = 2;
+    private static final double FEW_SESSIONS = 2;
 
     /** The time constant of the mean while no job runs, in seconds. An overload must build up more slowly to go unseen. */
-    static final double MEMORY = 300;
+    private static final double MEMORY = 300;
+
+    /** A count stands for at most this many seconds, so that it gains no weight from a gap in the counts. */
+    private static final double MAX_SECONDS_PER_COUNT = 1;
+
+    /** The least weight of a count in the variance, which so follows about the last 40 counts. */
+    private static final double VARIANCE_GAIN = 1.0 / 40;
 
     /**
      * The lowest weight of a {@link MeasuringPause} in the mean. The weight is small, because a pause counts the sessions
      * for only one second, which may be untypical.
      */
     private static final double MIN_WEIGHT_OF_PAUSE = 0.25;
+
+    /** More sessions than usual whose variance is below this share of the usual variance are an exhausted pool. */
+    private static final double VARIANCE_SHARE_OF_EXHAUSTED_POOL = 0.25;
+
+    /** The variance of independent requests equals their mean. Sessions with up to this many times less may be such requests. */
+    private static final double MAX_MEAN_PER_VARIANCE = 2;
+
+    /** Added to the variance of a new node's counts, because a few sessions can be constant by chance. */
+    private static final double VARIANCE_ALLOWANCE = 2;
+
+    /** A pause begins in a lull, so a rise in a pause is compared with only this share of the variance. */
+    private static final double VARIANCE_SHARE_FOR_RISE = 0.25;
 
     /** A node accepts its first counts as they are, because a single one may fall into a lull. */
     private static final int TRUSTED_COUNTS = 3;
@@ -37,10 +58,10 @@ final class UsualSessions {
         countsSoFar++;
         // The first counts of a busy application may have been cut off at too low a level, so later counts weigh more.
         double weightOnNewNode = hasApplication() ? 2.0 / (countsSoFar + 1) : 1.0 / countsSoFar;
-        double weight = Math.max(weightOnNewNode, elapsed / MEMORY);
+        double weight = Math.max(weightOnNewNode, Math.min(elapsed, MAX_SECONDS_PER_COUNT) / MEMORY);
         double deviation = sessions - mean;
         mean += weight * deviation;
-        variance += Math.max(weight, 1.0 / Sample.SUFFICIENT_COUNTS) * (deviation * (sessions - mean) - variance);
+        variance += Math.max(weight, VARIANCE_GAIN) * (deviation * (sessions - mean) - variance);
     }
 
     /**
@@ -64,7 +85,7 @@ final class UsualSessions {
         boolean isNewLevel = hasLasted || counts.mean() > severeLevel();
         if (!isNewLevel
                 && counts.mean() > Math.max(tolerated(), FEW_SESSIONS)
-                && counts.variance() < MIN_WEIGHT_OF_PAUSE * variance) {
+                && counts.variance() < VARIANCE_SHARE_OF_EXHAUSTED_POOL * variance) {
             return; // more sessions that vary less are an exhausted pool, which may be too small for a surge
         }
         double shift = counts.mean() - mean;
@@ -72,8 +93,8 @@ final class UsualSessions {
         double weight = isNewLevel ? 1 : Math.max(MIN_WEIGHT_OF_PAUSE, (double) counts.size() / countsSoFar);
         if (shift != 0) {
             // A pause begins in a lull, so a rise is rarely chance. But sessions that vary little may be a full pool.
-            boolean isBusier = shift > 0 && 2 * counts.variance() > counts.mean();
-            double varianceOfShift = (isBusier ? MIN_WEIGHT_OF_PAUSE : 1) * Math.max(variance, counts.variance());
+            boolean isBusier = shift > 0 && MAX_MEAN_PER_VARIANCE * counts.variance() > counts.mean();
+            double varianceOfShift = (isBusier ? VARIANCE_SHARE_FOR_RISE : 1) * Math.max(variance, counts.variance());
             weight = Math.max(weight, shift * shift / (shift * shift + varianceOfShift));
         }
         mean += weight * shift;
@@ -86,7 +107,7 @@ final class UsualSessions {
 
     /** Returns whether the primary has an application that jobs could slow. */
     boolean hasApplication() {
-        return mean > TOLERATED_EXTRA;
+        return mean > MIN_SESSIONS_OF_APPLICATION;
     }
 
     /** Returns whether the counts so far have hardly found a session. */
@@ -126,7 +147,7 @@ final class UsualSessions {
      * equals their mean, so far more sessions than that may be an exhausted pool.
      */
     double cautiousQueueLevel() {
-        return queueLevelAbove(Math.min(mean, Sample.SIGNIFICANCE * (variance + FEW_SESSIONS)));
+        return queueLevelAbove(Math.min(mean, MAX_MEAN_PER_VARIANCE * (variance + VARIANCE_ALLOWANCE)));
     }
 
     /** Returns whether a count without chunks shows that no queue is left. */

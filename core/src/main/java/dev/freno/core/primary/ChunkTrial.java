@@ -8,6 +8,19 @@ package dev.freno.core.primary;
  * slower. After slower chunks, or a further surge, the app starts anew, and rests before it tries several turns again.
  */
 public final class ChunkTrial {
+    private enum State {
+        /** No surge is on. Some chunks are timed, for a later comparison. */
+        NO_SURGE,
+        /** The trial allows no turn. The app's chunks run at the floor, or when the queue has drained. */
+        HELD,
+        /** The first chunks of a sample are quick, so one turn runs without the floor's rests to complete the sample. */
+        TRYING_ONE_TURN,
+        /** Single chunks are as quick as before the surge. */
+        ONE_TURN_PROVEN,
+        /** Twice the proven turns run, and at least two, for as long as their chunks get no slower. */
+        TRYING_MORE_TURNS
+    }
+
     /** Beside an exhausted pool of 16, four turns are a fifth slower than one. */
     private static final double TOLERATED_SLOWDOWN = 1.12;
 
@@ -40,6 +53,7 @@ public final class ChunkTrial {
 
     private final boolean pacesItself;
 
+    private State state = State.NO_SURGE;
     /** The chunks from before the surge: the last complete sample, or the first chunks of the job. */
     private Sample before = Sample.EMPTY;
     /** The time of a chunk in this surge while the app has run one turn. */
@@ -51,9 +65,7 @@ public final class ChunkTrial {
     private double sampleSince = Double.NEGATIVE_INFINITY;
     private int mostRunning;
     private double timedAt = Double.NaN;
-    private boolean isSurging;
     private boolean hasSeveralWorkers;
-    private int allowedTurns;
     private int provenTurns;
     private double rest;
     private double restUntil = Double.NEGATIVE_INFINITY;
@@ -67,17 +79,33 @@ public final class ChunkTrial {
     boolean requestRoom(int running, Surge surge, double now) {
         followSurge(surge, now);
         hasSeveralWorkers |= running > 0;
-        return running < allowedTurns || (pacesItself && running == 0);
+        return running < allowedTurns() || (pacesItself && running == 0);
+    }
+
+    private int allowedTurns() {
+        return switch (state) {
+            case NO_SURGE, HELD -> 0;
+            case TRYING_ONE_TURN, ONE_TURN_PROVEN -> 1;
+            case TRYING_MORE_TURNS -> GROWTH * Math.max(1, provenTurns);
+        };
+    }
+
+    private boolean isSurging() {
+        return state != State.NO_SURGE;
+    }
+
+    /** Returns whether a complete sample has allowed the app to work in this surge. */
+    private boolean isAdmitted() {
+        return state == State.ONE_TURN_PROVEN || state == State.TRYING_MORE_TURNS;
     }
 
     private void followSurge(Surge surge, double now) {
-        if (isSurging != surge.isOn()) {
-            isSurging = surge.isOn();
-            allowedTurns = 0;
+        if (isSurging() != surge.isOn()) {
+            state = surge.isOn() ? State.HELD : State.NO_SURGE;
             provenTurns = 0;
             rest = 0;
             startSample(now);
-        } else if (provenTurns == 0 && allowedTurns <= 1) {
+        } else if (!isAdmitted()) {
             sessionsAtStart = surge.sessions();
         } else if (surge.sessions() > UsualSessions.queueLevelAbove(sessionsAtStart)) {
             fail(now);
@@ -96,15 +124,15 @@ public final class ChunkTrial {
      * @param meetsSurge false if the queue has just drained. A chunk is always quick then, and proves nothing
      */
     boolean recordStart(int running, boolean meetsSurge, double now) {
-        if (isSurging && running > mostRunning) {
+        if (isSurging() && running > mostRunning) {
             startSample(now);
             mostRunning = running;
         }
-        if (isSurging && allowedTurns == 0 && !meetsSurge) {
+        if (state == State.HELD && !meetsSurge) {
             return false;
         }
         boolean isTimed =
-                (isSurging && running > provenTurns) || now - timedAt > TIMING_INTERVAL / Math.max(1, provenTurns);
+                (isSurging() && running > provenTurns) || now - timedAt > TIMING_INTERVAL / Math.max(1, provenTurns);
         timedAt = isTimed || Double.isNaN(timedAt) ? now : timedAt;
         return isTimed;
     }
@@ -116,18 +144,18 @@ public final class ChunkTrial {
             return;
         }
         sample = sample.plus(now - startedAt);
-        if (!isSurging) {
+        if (!isSurging()) {
             before = sample.size() >= before.size() ? sample : before;
             sample = sample.size() < CHUNKS_BEFORE_SURGE ? sample : Sample.EMPTY;
         } else if (isSampleComplete(now)) {
-            if (allowedTurns <= 1) {
-                judgeSingleTurn(surge, now);
-            } else {
+            if (state == State.TRYING_MORE_TURNS) {
                 judgeSeveralTurns(now);
+            } else {
+                judgeSingleTurn(surge, now);
             }
             startSample(now);
-        } else if (provenTurns == 0 && allowedTurns <= 1) {
-            allowedTurns = allowsOneTurn(surge) ? 1 : 0; // completes a promising sample without the floor's rests
+        } else if (!isAdmitted()) {
+            state = allowsOneTurn(surge) ? State.TRYING_ONE_TURN : State.HELD;
         }
     }
 
@@ -147,7 +175,11 @@ public final class ChunkTrial {
         singleChunkTime = sample.mean() + sample.standardError();
         provenTurns = allowsOneTurn(surge) ? 1 : 0;
         boolean mayTry = hasSeveralWorkers && now >= restUntil && (provenTurns > 0 || before.size() == 0);
-        allowedTurns = mayTry ? GROWTH : provenTurns;
+        if (mayTry) {
+            state = State.TRYING_MORE_TURNS;
+        } else {
+            state = provenTurns > 0 ? State.ONE_TURN_PROVEN : State.HELD;
+        }
     }
 
     private void judgeSeveralTurns(double now) {
@@ -155,8 +187,7 @@ public final class ChunkTrial {
         if (isSlowerThan(singleChunkTime) || sample.mean() < singleChunkTime / SPEEDUP_AFTER_STALL) {
             fail(now);
         } else if (mostRunning > provenTurns && sample.mean() <= TOLERATED_SLOWDOWN * singleChunkTime) {
-            provenTurns = Math.min(mostRunning, allowedTurns);
-            allowedTurns = GROWTH * provenTurns;
+            provenTurns = Math.min(mostRunning, allowedTurns());
             singleChunkTime = Math.min(singleChunkTime, sample.mean() + sample.standardError());
         }
     }
@@ -165,13 +196,13 @@ public final class ChunkTrial {
         rest = REST_BASE * Math.max(1, rest);
         restUntil = now + rest;
         provenTurns = 0;
-        allowedTurns = 0;
+        state = State.HELD;
         startSample(now);
     }
 
     /** Turns that have passed need clear evidence to fail, because their chunks are judged again and again. */
     private boolean isSlowerThan(double chunkTime) {
-        double doubt = provenTurns == 0 && allowedTurns <= 1 ? 0 : Sample.SIGNIFICANCE * sample.standardError();
+        double doubt = isAdmitted() ? Sample.SIGNIFICANCE * sample.standardError() : 0;
         return sample.mean() - doubt > TOLERATED_SLOWDOWN * chunkTime;
     }
 

@@ -27,12 +27,13 @@ class MeasuringPauseTest {
 
     @Test
     void checkWhoseCountsHaveFailedIsRepeatedSoon() {
-        while (!pause.isOn()) {
+        for (int count = 0; count < 10 * COUNTS_PER_SECOND && !pause.isOn(); count++) {
             now += 1.0 / COUNTS_PER_SECOND;
             pause.recordCount(20, 32, 0, now);
             pause.requestCheck(now);
         }
         pause.recordCount(20, 32, 0, now);
+        assertThat(pause.isChecking()).isTrue();
 
         pause.cancel();
 

@@ -28,6 +28,9 @@ public final class PrimaryGate {
      */
     private static final double LONGEST_YIELD_SECONDS = 1;
 
+    /** Reports show for this many seconds why a worker was held back. A worker that still waits renews the reason. */
+    private static final double REASON_SECONDS = 1;
+
     /** Counts stay frequent for this many seconds after several workers have run or waited at once. */
     private static final double SEVERAL_WORKERS_SECONDS = 1;
 
@@ -49,6 +52,8 @@ public final class PrimaryGate {
     private double withinCapacityAt;
     private double requestedAt = Double.NEGATIVE_INFINITY;
     private double severalWorkersAt = Double.NEGATIVE_INFINITY;
+    private HoldReason holdReason = HoldReason.NONE;
+    private double heldAt = Double.NEGATIVE_INFINITY;
     private double restUntil = Double.NEGATIVE_INFINITY;
 
     /** Sets how many sessions the primary can serve at once; 0 if that is unknown */
@@ -60,9 +65,20 @@ public final class PrimaryGate {
     public boolean requestRoom(Demand demand, double now) {
         requestedAt = now;
         boolean isFloorDue = isFloorDue(demand.runningOfApp(), now);
-        return capacity == 0
-                ? guess.requestRoom(demand, isFloorDue, now - countedAt, now)
-                : isFloorDue || isBelowCapacity(now);
+        if (capacity > 0) {
+            return isFloorDue || isBelowCapacity(now);
+        }
+        HoldReason reason = guess.requestRoom(demand, isFloorDue, now - countedAt, now);
+        if (reason != HoldReason.NONE) {
+            holdReason = reason;
+            heldAt = now;
+        }
+        return reason == HoldReason.NONE;
+    }
+
+    /** Returns why the guess has just held a worker back. With a capacity, nothing is guessed. */
+    public HoldReason holdReason(double now) {
+        return now - heldAt < REASON_SECONDS ? holdReason : HoldReason.NONE;
     }
 
     private boolean isBelowCapacity(double now) {

@@ -10,8 +10,8 @@ final class RoomGuess {
     /** After a surge, the turns that start between two counts grow by this factor, which doubles them in 0.4 s. */
     private static final double START_GROWTH = 1.1;
 
-    /** Counts stay frequent for this many seconds after a high count, because the next chunk may cause another one. */
-    private static final double WATCHFUL_SECONDS = 10;
+    /** A high count is recent for this many seconds, within which the next chunk or attempt may cause another one. */
+    private static final double HIGH_COUNT_SECONDS = 10;
 
     /** Workers count as held without a break if the next one is held within this many seconds. */
     private static final double MAX_GAP_IN_HOLD = 10;
@@ -31,6 +31,9 @@ final class RoomGuess {
     private double startsPerCount = Double.POSITIVE_INFINITY;
     private int startsSinceCount;
     private boolean wasHeldSinceLastStart;
+    /** Whether the latest high count was high only because of a {@link CoreShortage}. */
+    private boolean isQueueUnseen;
+
     private double turnEndedAt = Double.NEGATIVE_INFINITY;
     private double highCountAt = Double.NEGATIVE_INFINITY;
     private double hadRoomAt = Double.NEGATIVE_INFINITY;
@@ -42,12 +45,13 @@ final class RoomGuess {
         this.upperBound = upperBound;
     }
 
-    boolean requestRoom(Demand demand, boolean isFloorDue, double ageOfCount, double now) {
+    /** Returns why the turn must wait, and records that demand. */
+    HoldReason requestRoom(Demand demand, boolean isFloorDue, double ageOfCount, double now) {
         if (ageOfCount > PrimaryGate.STALE_SECONDS) {
-            return isFloorDue || !surge.isOn() || ageOfCount > UNCOUNTED_SECONDS;
+            return isFloorDue || !surge.isOn() || ageOfCount > UNCOUNTED_SECONDS ? HoldReason.NONE : HoldReason.SURGE;
         }
-        boolean hasRoom = hasRoom(demand, now);
-        if (!hasRoom) {
+        HoldReason reason = findHoldReason(demand, now);
+        if (reason != HoldReason.NONE) {
             heldSince = now - heldAt > MAX_GAP_IN_HOLD ? now : heldSince;
             heldAt = now;
             wasHeldSinceLastStart = true;
@@ -59,21 +63,31 @@ final class RoomGuess {
         } else if (demand.running() > MeasuringPause.FEW_TURNS) {
             pause.requestCheck(now);
         }
-        return !pause.isOn() && (hasRoom || isFloorDue);
+        if (pause.isOn()) {
+            return HoldReason.PAUSE;
+        }
+        if (reason == HoldReason.NONE || isFloorDue) {
+            return HoldReason.NONE;
+        }
+        // A shortage of cores acts through the surge and the limit, as if the application had many sessions.
+        return isQueueUnseen && now - highCountAt < HIGH_COUNT_SECONDS ? HoldReason.CORES : reason;
     }
 
-    private boolean hasRoom(Demand demand, double now) {
+    private HoldReason findHoldReason(Demand demand, double now) {
         if (demand.trial().requestRoom(demand.runningOfApp(), surge, now)) {
-            return true;
+            return HoldReason.NONE;
         }
         if (surge.hasQueue()) {
-            return false;
+            return HoldReason.QUEUE;
         }
         // The limit would let idle threads stop a job, and the long turns of one app delay all other apps.
         if (demand.hasIdleWorkers() || (demand.runningOfApp() == 0 && !limit.isExhausted())) {
-            return demand.running() == 0 || startsSinceCount + 1 <= startsPerCount;
+            return demand.running() == 0 || startsSinceCount + 1 <= startsPerCount ? HoldReason.NONE : HoldReason.SURGE;
         }
-        return surge.isOn() ? demand.running() == 0 : limit.requestRoom(demand.running());
+        if (surge.isOn()) {
+            return demand.running() == 0 ? HoldReason.NONE : HoldReason.SURGE;
+        }
+        return limit.requestRoom(demand.running()) ? HoldReason.NONE : HoldReason.LIMIT;
     }
 
     /** Returns whether the turn is to be timed. */
@@ -120,7 +134,10 @@ final class RoomGuess {
         if (usual.mean() > toleratedBefore) {
             forgetLimit(); // the application has become busier, and the turns were limited for that
         }
-        highCountAt = surge.isLatestCountHigh() ? now : highCountAt;
+        if (surge.isLatestCountHigh()) {
+            highCountAt = now;
+            isQueueUnseen = cores.isOn() && count.sessions() - count.chunks() <= usual.queueLevel();
+        }
         startsSinceCount = 0;
         counts++;
         if (surge.isOn()) {
@@ -148,7 +165,7 @@ final class RoomGuess {
     }
 
     boolean needsFrequentCounts(double now) {
-        return pause.isOn() || now - highCountAt < WATCHFUL_SECONDS;
+        return pause.isOn() || now - highCountAt < HIGH_COUNT_SECONDS;
     }
 
     boolean needsFirstCounts() {

@@ -13,7 +13,7 @@
  * </pre>
  *
  * <p>{@link dev.freno.core.primary.PrimaryGate} has the first line and the last one, the <em>floor</em>. Without a capacity,
- * {@code RoomGuess} combines these parts:
+ * {@code RoomGuess} combines these parts, and returns a {@link dev.freno.core.primary.HoldReason}:
  *
  * <ul>
  *   <li>{@code UsualSessions} is the only estimate of the application's normal load, and takes only counts without chunks.

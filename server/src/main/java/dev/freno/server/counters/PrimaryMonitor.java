@@ -1,8 +1,10 @@
 package dev.freno.server.counters;
 
+import dev.freno.core.primary.HoldReason;
 import dev.freno.core.primary.PrimaryLoad;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
+import dev.freno.core.turn.TurnLimit;
 import dev.freno.server.events.DurationText;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.EventPublisher;
@@ -91,12 +93,15 @@ public final class PrimaryMonitor {
         String overload = load.isOverloaded()
                 ? "; overloaded for " + DurationText.formatDuration(Math.round(1_000 * load.overloadedSeconds()))
                 : "";
+        boolean holdsWorkers = workers.stream()
+                .anyMatch(app -> app.waiting() > 0 && app.limit().equals(TurnLimit.PRIMARY.name()));
+        String reason = holdsWorkers ? describeHoldReason(store.turns().primaryHoldReason(now.nanos())) : "";
         return new PrimaryStatus(
                 Math.round(load.activeSessions()),
                 Math.round(load.usualSessions()),
                 capacity,
                 load.isOverloaded(),
-                EventText.describeSessions(load) + describeWorkers(workers) + overload,
+                EventText.describeSessions(load) + describeWorkers(workers) + reason + overload,
                 trackerOf(store).findAdvice(load, now.nanos()));
     }
 
@@ -107,6 +112,17 @@ public final class PrimaryMonitor {
             return all == 0 ? "" : "; 1 worker " + (running == 1 ? "runs" : "waits");
         }
         return "; " + running + " of " + all + " workers " + (running == 1 ? "runs" : "run");
+    }
+
+    private static String describeHoldReason(HoldReason reason) {
+        return switch (reason) {
+            case NONE -> "";
+            case QUEUE -> ", because the application's requests seem to queue";
+            case CORES -> ", because the primary seems to have no free core";
+            case SURGE -> ", because turns start one by one after a surge of sessions";
+            case LIMIT -> ", because more turns have slowed the application, or have not been tried yet";
+            case PAUSE -> ", because freno pauses the turns to count the application's sessions";
+        };
     }
 
     synchronized void writeMetrics(MetricWriter metrics, Moment now) {

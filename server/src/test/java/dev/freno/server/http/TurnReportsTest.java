@@ -62,7 +62,8 @@ class TurnReportsTest {
             assertThat(explanation.primary())
                     .extracting(PrimaryStatus::text)
                     .asString()
-                    .endsWith("1 of 3 workers runs");
+                    .endsWith(
+                            "1 of 3 workers runs, because more turns have slowed the application, or have not been tried yet");
             assertThat(explanation.statusCode()).isEqualTo(200);
             assertThat(explanation.whyNoTurns()).isNull();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckRequest.CheckOrigin;
+import dev.freno.core.primary.HoldReason;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.TurnSettings;
 import dev.freno.server.events.Event;
@@ -17,6 +18,7 @@ import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.turn.TurnAnswer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -224,6 +226,51 @@ class PrimarySessionSamplerTest {
         check();
 
         assertThat(countsInOneSecond()).isBetween(fewest, most);
+    }
+
+    @Test
+    void countsThatKeepFailingBecomeRareWithoutACapacity() {
+        setup.turns = TurnSettings.DEFAULT;
+        primary.sessions = new ProbeResult.UncountedSessions("permission denied");
+        start();
+        advance(60_000);
+
+        assertThat(primary.sessionCounts).isEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "10, true"})
+    void countsThatSeveralChunksDelayShowAShortageOfCores(int delayMillis, boolean isShortage) {
+        setup.turns = TurnSettings.DEFAULT;
+        setSessions(primary, 2);
+        start();
+        advance(10_000);
+        primary.duringSessionCount = () -> advance(freno.live.turns().possibleChunks() > 1 ? delayMillis : 0);
+
+        for (int worker = 0; worker < 8; worker++) {
+            startWorker("w" + worker);
+        }
+        Set<HoldReason> reasons = EnumSet.noneOf(HoldReason.class);
+        for (int step = 0; step < 100; step++) {
+            advance(50);
+            reasons.add(freno.live.turns().primaryHoldReason(freno.now));
+        }
+
+        assertThat(freno.live.turns().status(freno.now).getFirst().granted()).isGreaterThan(10);
+        assertThat(reasons.contains(HoldReason.CORES)).isEqualTo(isShortage);
+    }
+
+    /** Starts a worker that asks for its next turn 100 ms after each answer. */
+    private void startWorker(String worker) {
+        Duration wait = Duration.ofSeconds(30);
+        var _ = checks.answerCheck(
+                        PURGE,
+                        new CheckOptions(wait, worker, false),
+                        () -> 0,
+                        "client",
+                        freno.now + wait.toNanos(),
+                        _ -> {})
+                .thenApply(_ -> loop.eventLoop().schedule(() -> startWorker(worker), 100, TimeUnit.MILLISECONDS));
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.Decision;
+import dev.freno.core.primary.HoldReason;
 import dev.freno.core.primary.PrimaryLoad;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.turn.AppTurns;
@@ -414,6 +415,11 @@ public final class TurnQueue {
     /** Returns null without a recent count of the primary's sessions. */
     public synchronized @Nullable PrimaryLoad primaryLoad(long nowNanos) {
         return ledger.primary().load(toSeconds(nowNanos));
+    }
+
+    /** Returns why a primary without a capacity has just held a worker back. */
+    public synchronized HoldReason primaryHoldReason(long nowNanos) {
+        return ledger.primary().holdReason(toSeconds(nowNanos));
     }
 
     /** Returns how many of the primary's active sessions may be running chunks. */

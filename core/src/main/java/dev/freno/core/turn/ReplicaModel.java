@@ -59,7 +59,7 @@ final class ReplicaModel {
     /**
      * The usual delay includes the time to apply one chunk, so it does not hold for the next job. A turn that writes
      * nothing even has no delay beside a distant replica, whose distance would then count as the next job's queue.
-     * Scene: {@code turnWithoutWritesDoesNotSlowTheNextJobBesideADistantReplica}.
+     * Scene: {@code turnWithoutWritesLetsTheNextJobSpeedUpBesideADistantReplica}.
      *
      * @param startsAlone whether a new job starts while no turn is in flight, so that its first turn meets no queue
      */

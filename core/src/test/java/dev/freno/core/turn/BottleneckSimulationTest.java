@@ -228,7 +228,7 @@ class BottleneckSimulationTest {
             calm reports one-worker short-chunks, 0.85
             calm reports six-apps,                0.5
             """)
-    void primaryWithRoomSlowsJobsLittleWithoutACapacity(String scene, double minShare) {
+    void primaryWithRoomLeavesJobsAtLeastHalfTheirSpeed(String scene, double minShare) {
         assertScene(scene, false, 0.1, minShare);
     }
 
@@ -247,7 +247,7 @@ class BottleneckSimulationTest {
     @ParameterizedTest
     @CsvSource({"large election", "large six-apps election", "calm reports election"})
     void electionBesideAPrimaryWithRoomSlowsJobsLittle(String scene) {
-        assertScene(scene, false, 0.1, 0.7);
+        assertScene(scene, false, 0.1, 0.85);
     }
 
     @ParameterizedTest

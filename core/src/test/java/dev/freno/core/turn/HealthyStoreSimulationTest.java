@@ -101,7 +101,7 @@ class HealthyStoreSimulationTest {
     }
 
     @Test
-    void turnWithoutWritesDoesNotSlowTheNextJobBesideADistantReplica() {
+    void turnWithoutWritesLetsTheNextJobSpeedUpBesideADistantReplica() {
         // The empty turn set the usual delay, so the job's window hardly grew for up to eight thresholds.
         SceneRuns.assertLagAndSpeed(1, 0.4, store -> {
             addJob(store, Gate.BLOCK, 1, 0.03, 0).end = 0.021;

@@ -124,7 +124,7 @@ class OverloadSimulationTest {
             BLOCK, 1,       20
             WAIT,  1,       2
             """)
-    void processForEachTaskKeepsItsSpeedBesideABusierApplication(Gate gate, int workers, int chunks) {
+    void processForEachTaskKeepsPartOfItsSpeedBesideABusierApplication(Gate gate, int workers, int chunks) {
         // The turn of a process that had exited looked like a slow block, so each task waited for ten seconds.
         assertLagAndSpeed(1, workers > 1 ? SPEED_OF_SILENT_WORKERS : 0.55, store -> {
             addJob(store, gate, workers, 0.1).chunksOfProcess = chunks;
@@ -212,7 +212,7 @@ class OverloadSimulationTest {
             4,       0,            0,     true,        -5
             4,       0,            0,     true,        10
             """)
-    void applicationThatIsOnlyBusierSlowsAJobBriefly(
+    void applicationThatIsOnlyBusierLeavesAJobPartOfItsSpeed(
             int workers, int idleThreads, int batch, boolean hasNewWorkers, double from) {
         boolean hasSilentWorkers = workers > 1 && (hasNewWorkers || idleThreads + batch > 0);
         assertLagAndSpeed(1, hasSilentWorkers ? SPEED_OF_SILENT_WORKERS : 0.65, store -> {

@@ -208,7 +208,7 @@ class TurnSimulationTest {
             0.6,            0,               0,               0.9
             0,              0,               0,               0.9
             """)
-    void nextJobIsNotSlowedByWhatTheReplicaDidEarlier(
+    void nextJobKeepsMostOfItsSpeedWhateverTheReplicaDidEarlier(
             double firstDistance, double secondDistance, double secondSlowness, double speed) {
         // The new distance counted as a queue, and the byte rate of the heartbeats as the replica's speed.
         assertLagAndSpeed(1, speed, store -> {

@@ -4,12 +4,16 @@ import static dev.freno.core.turn.SceneRuns.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.turn.SimulatedApp.Gate;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-/** While the replicas keep up, a job is never much slower than one worker that does not ask, whatever its habits are. */
+/** While the replicas keep up, compares jobs of random habits with one worker that does not ask. */
 @Tag("slow")
+@ExtendWith(SceneTable.class)
 class WorkerHabitsTest {
     private record Habits(
             int workers,
@@ -61,8 +65,9 @@ class WorkerHabitsTest {
     }
 
     @Test
-    void jobKeepsMostOfTheSpeedOfOneWorkerThatDoesNotAsk() {
+    void jobKeepsMostOfOneWorkersSpeedUnlessItsShortChunksWaitForCounts() {
         // The idle threads of a pool counted as running chunks, so a busier application left the job a chunk in 2 s.
+        List<Double> limitedSpeeds = new ArrayList<>();
         for (int seed = 0; seed < 300; seed++) {
             Habits habits = Habits.generate(new SplittableRandom(seed));
 
@@ -77,6 +82,12 @@ class WorkerHabitsTest {
                     && habits.moreSessions > 0
                     && habits.chunkTime + habits.computeTime <= 0.05;
             assertThat(paced / alone).as("seed %d: %s", seed, habits).isGreaterThan(isLimitedByCounts ? 0.1 : 0.7);
+            if (isLimitedByCounts) {
+                limitedSpeeds.add(paced / alone);
+            }
         }
+        limitedSpeeds.sort(null);
+        int jobs = limitedSpeeds.size();
+        SceneTable.addFigure("speed of short chunks", limitedSpeeds.get(jobs / 2), limitedSpeeds.get(jobs / 10));
     }
 }

@@ -6,6 +6,7 @@ package dev.freno.core.primary;
  *
  * <p>One turn is allowed if single chunks are as quick as before. The turns then double for as long as the chunks get no
  * slower. After slower chunks, or a further surge, the app starts anew, and rests before it tries several turns again.
+ * Scene: {@code calm reports}.
  */
 public final class ChunkTrial {
     private enum State {
@@ -13,7 +14,10 @@ public final class ChunkTrial {
         NO_SURGE,
         /** The trial allows no turn. The app's chunks run at the floor, or when the queue has drained. */
         HELD,
-        /** The first chunks of a sample are quick, so one turn runs without the floor's rests to complete the sample. */
+        /**
+         * The first chunks of a sample are quick, so one turn runs without the floor's rests to complete the sample.
+         * Scene: {@code calm reports six-apps}.
+         */
         TRYING_ONE_TURN,
         /** Single chunks are as quick as before the surge. */
         ONE_TURN_PROVEN,
@@ -108,6 +112,7 @@ public final class ChunkTrial {
         } else if (!isAdmitted()) {
             sessionsAtStart = surge.sessions();
         } else if (surge.sessions() > UsualSessions.queueLevelAbove(sessionsAtStart)) {
+            // Test: furtherSurgeStopsAnAppThatHasPassedItsTrial.
             fail(now);
         }
     }
@@ -121,7 +126,8 @@ public final class ChunkTrial {
      * Returns whether the turn is to be timed.
      *
      * @param running the app's turns, including the new one
-     * @param meetsSurge false if the queue has just drained. A chunk is always quick then, and proves nothing
+     * @param meetsSurge false if the queue has just drained. A chunk is always quick then, and proves nothing. Scene:
+     *     {@code one-lane one-worker long-chunks stall}
      */
     boolean recordStart(int running, boolean meetsSurge, double now) {
         if (isSurging() && running > mostRunning) {
@@ -166,7 +172,8 @@ public final class ChunkTrial {
 
     private boolean allowsOneTurn(Surge surge) {
         if (before.size() == 0) {
-            return surge.isLikeBackgroundWork(); // the job has started during the surge
+            // The job has started during the surge. Scene: jobThatStartsDuringAParallelBackupKeepsItsSpeed.
+            return surge.isLikeBackgroundWork();
         }
         return !isSlowerThan(TOLERATED_DRIFT * before.mean() + before.standardError());
     }
@@ -174,6 +181,8 @@ public final class ChunkTrial {
     private void judgeSingleTurn(Surge surge, double now) {
         singleChunkTime = sample.mean() + sample.standardError();
         provenTurns = allowsOneTurn(surge) ? 1 : 0;
+        // A job without earlier chunks can still compare several turns with one.
+        // Scene: applicationThatIsOnlyBusierLeavesAJobPartOfItsSpeed.
         boolean mayTry = hasSeveralWorkers && now >= restUntil && (provenTurns > 0 || before.size() == 0);
         if (mayTry) {
             state = State.TRYING_MORE_TURNS;
@@ -184,6 +193,7 @@ public final class ChunkTrial {
 
     private void judgeSeveralTurns(double now) {
         // Much quicker chunks show that the turns were tried during a stall, which hid their effect on each other.
+        // Test: chunksThatBecomeMuchQuickerDoNotProveMoreTurns.
         if (isSlowerThan(singleChunkTime) || sample.mean() < singleChunkTime / SPEEDUP_AFTER_STALL) {
             fail(now);
         } else if (mostRunning > provenTurns && sample.mean() <= TOLERATED_SLOWDOWN * singleChunkTime) {
@@ -200,7 +210,10 @@ public final class ChunkTrial {
         startSample(now);
     }
 
-    /** Turns that have passed need clear evidence to fail, because their chunks are judged again and again. */
+    /**
+     * Turns that have passed need clear evidence to fail, because their chunks are judged again and again. Scene:
+     * {@code applicationThatIsOnlyBusierLeavesAJobPartOfItsSpeed}.
+     */
     private boolean isSlowerThan(double chunkTime) {
         double doubt = isAdmitted() ? Sample.SIGNIFICANCE * sample.standardError() : 0;
         return sample.mean() - doubt > TOLERATED_SLOWDOWN * chunkTime;

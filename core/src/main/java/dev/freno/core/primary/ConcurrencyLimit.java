@@ -18,7 +18,10 @@ final class ConcurrencyLimit {
     /** A harm multiplies the rest by this factor. */
     private static final int REST_FACTOR = 2;
 
-    /** The step from one turn to two doubles the jobs' load, so the rests before that step are this much longer. */
+    /**
+     * The step from one turn to two doubles the jobs' load, so the rests before that step are this much longer. Scene:
+     * {@code primaryRunsAboutAsManyChunksAsItHasFreeCores}.
+     */
     private static final double CAUTION_AT_ONE_TURN = 2.5;
 
     /** After a harm, the limit grows by only this share, so that an attempt overshoots little. */

@@ -3,7 +3,8 @@ package dev.freno.core.primary;
 /**
  * Detects that the chunks leave the primary no free core. A session whose next statement waits for a core still shows
  * as idle, so on MariaDB, an application with a queue of seconds can have fewer active sessions than usual. But the
- * query that counts the sessions then waits for a core, too.
+ * query that counts the sessions then waits for a core, too. Scene:
+ * {@code slowCountsLimitTheTurnsOnlyIfTheChunksStarveAnApplication}.
  */
 final class CoreShortage {
     /** About one time slice of the scheduler, in seconds. Shorter delays also come from the network. */
@@ -29,7 +30,10 @@ final class CoreShortage {
     private double latestSlowness;
     /** The share of the recent counts that were slow. */
     private double slowShare;
-    /** The share of the counts that are slow even without jobs, as on a link with jitter. */
+    /**
+     * The share of the counts that are slow even without jobs, as on a link with jitter. Scene:
+     * {@code countsThatAreOftenSlowWithoutJobsDoNotLimitTheTurns}.
+     */
     private double usualSlowShare;
 
     private int usualCounts;

@@ -7,6 +7,7 @@ package dev.freno.core.primary;
  *   <li>The application has more sessions than usual, but the usual number may be out of date.
  *   <li>The running turns could hide a queue. A worker that waits for a pooled connection has a turn but no session, so
  *       25 turns do not explain 20 sessions. This pause ends as soon as the sessions have fallen with the turns.
+ *       Scene: {@code rising own-pool}.
  * </ul>
  */
 final class MeasuringPause {
@@ -162,6 +163,7 @@ final class MeasuringPause {
             return Phase.COUNTING;
         }
         // A surge that returns after its queue has drained is not the jobs'. A new surge may be a stall.
+        // Test: smallSurgeThatReturnsAfterItsQueueHasDrainedBecomesUsual.
         if ((hasBegunInSurge && counts.mean() <= usual.severeLevel()) || surge.allowsLearning()) {
             usual.recordPause(counts, surge.hasBecomeUsual());
         }

@@ -123,7 +123,10 @@ public final class PrimaryGate {
         guess.recordChunkTime(trial, startedAt, now);
     }
 
-    /** An app that has passed its trial works without a break, and must leave the floor to the other apps. */
+    /**
+     * An app that has passed its trial works without a break, and must leave the floor to the other apps. Scene:
+     * {@code busier six-apps}.
+     */
     private void postponeFloor(ChunkTrial trial, double seconds, double now) {
         if (capacity > 0 || !trial.hasPassed()) {
             restUntil = now + seconds;

@@ -7,7 +7,10 @@ final class RoomGuess {
     /** An overloaded primary may be too slow for a count, so the guess outlasts missing counts for this many seconds. */
     static final double UNCOUNTED_SECONDS = 600;
 
-    /** After a surge, the turns that start between two counts grow by this factor, which doubles them in 0.4 s. */
+    /**
+     * After a surge, the turns that start between two counts grow by this factor, which doubles them in 0.4 s. Scene:
+     * {@code thirty-apps}.
+     */
     private static final double START_GROWTH = 1.1;
 
     /** A high count is recent for this many seconds, within which the next chunk or attempt may cause another one. */
@@ -80,7 +83,9 @@ final class RoomGuess {
         if (surge.hasQueue()) {
             return HoldReason.QUEUE;
         }
-        // The limit would let idle threads stop a job, and the long turns of one app delay all other apps.
+        // The limit would let idle threads stop a job. Scene: applicationThatIsOnlyBusierLeavesAJobPartOfItsSpeed.
+        // It would also let the long turns of one app delay all others. Test: firstTurnOfAnAppDoesNotWaitForTheLimit.
+        // But the first turns of several apps can overload a primary, too. Scene: six-apps small-pool.
         if (demand.hasIdleWorkers() || (demand.runningOfApp() == 0 && !limit.isExhausted())) {
             return demand.running() == 0 || startsSinceCount + 1 <= startsPerCount ? HoldReason.NONE : HoldReason.SURGE;
         }
@@ -132,7 +137,8 @@ final class RoomGuess {
         double toleratedBefore = usual.tolerated();
         pause.recordCount(count.sessions(), count.chunks(), quietSeconds, now);
         if (usual.mean() > toleratedBefore) {
-            forgetLimit(); // the application has become busier, and the turns were limited for that
+            // The application has become busier, and the turns were limited for that. Scene: busier.
+            forgetLimit();
         }
         if (surge.isLatestCountHigh()) {
             highCountAt = now;

@@ -17,13 +17,19 @@ final class Surge {
     /** A busier application or a backup becomes usual after this many seconds, which outlast a burst and its queue. */
     private static final double BUSIER_SECONDS = 90;
 
-    /** Steady sessions may be an exhausted pool, so they become usual only when most incidents would be over. */
+    /**
+     * Steady sessions may be an exhausted pool, so they become usual only when most incidents would be over. Test:
+     * {@code steadySessionsBecomeUsualOnlyAfterAnHour}.
+     */
     private static final double STEADY_SECONDS = 3600;
 
     /** Turns without a session can hide a surge for this many seconds, so a shorter gap does not restart its time. */
     private static final double MAX_GAP = 3;
 
-    /** For this many seconds after its first count, a node doubts its usual sessions, which may be those of an overload. */
+    /**
+     * For this many seconds after its first count, a node doubts its usual sessions, which may be those of an overload.
+     * Scene: {@code nodeThatStartsDuringAStallSparesTheApplication}.
+     */
     private static final double CAUTIOUS_SECONDS = 300;
 
     /** Two seconds of frequent counts show well enough how the sessions vary. */
@@ -98,7 +104,8 @@ final class Surge {
 
     /**
      * Returns whether the extra sessions look like a parallel backup: they are few, they have stayed while no job ran, and
-     * the counts still vary. The counts of an exhausted connection pool are almost constant.
+     * the counts still vary. The counts of an exhausted connection pool are almost constant. Scene:
+     * {@code jobThatStartsDuringAParallelBackupKeepsItsSpeed}.
      */
     boolean isLikeBackgroundWork() {
         return hasOutlastedRest() && !isSevere() && steps.variance() >= varianceBefore;
@@ -106,7 +113,7 @@ final class Surge {
 
     /**
      * Returns whether to hold the turns even after a low count. Chunks that start whenever the application's queue is short
-     * can keep that queue from ever emptying.
+     * can keep that queue from ever emptying. Scene: {@code one-lane one-worker long-chunks stall}.
      */
     private boolean needsRest() {
         return counts.size() >= COUNTS_BEFORE_REST && !hasOutlastedRest();
@@ -134,7 +141,10 @@ final class Surge {
         return seconds;
     }
 
-    /** Returns whether the sessions vary as independent requests do, and so are no exhausted pool. */
+    /**
+     * Returns whether the sessions vary as independent requests do, and so are no exhausted pool. Scene:
+     * {@code applicationThatIsOnlyBusierLeavesAJobPartOfItsSpeed}.
+     */
     boolean isOnlyBusier() {
         return counts.size() >= COUNTS_FOR_SCATTER && steps.squares() > INDEPENDENT_SCATTER * counts.sum();
     }

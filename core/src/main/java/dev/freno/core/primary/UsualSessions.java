@@ -57,6 +57,7 @@ final class UsualSessions {
         double sessions = isKnown() ? Math.min(count, queueLevel()) : count;
         countsSoFar++;
         // The first counts of a busy application may have been cut off at too low a level, so later counts weigh more.
+        // Scene: newNodeCorrectsItsLowFirstCounts.
         double weightOnNewNode = hasApplication() ? 2.0 / (countsSoFar + 1) : 1.0 / countsSoFar;
         double weight = Math.max(weightOnNewNode, Math.min(elapsed, MAX_SECONDS_PER_COUNT) / MEMORY);
         double deviation = sessions - mean;
@@ -86,13 +87,16 @@ final class UsualSessions {
         if (!isNewLevel
                 && counts.mean() > Math.max(tolerated(), FEW_SESSIONS)
                 && counts.variance() < VARIANCE_SHARE_OF_EXHAUSTED_POOL * variance) {
-            return; // more sessions that vary less are an exhausted pool, which may be too small for a surge
+            // More sessions that vary less are an exhausted pool, which may be too small for a surge.
+            // Test: pauseWithASmallExhaustedPoolLeavesTheUsualNumber.
+            return;
         }
         double shift = counts.mean() - mean;
         countsSoFar += counts.size();
         double weight = isNewLevel ? 1 : Math.max(MIN_WEIGHT_OF_PAUSE, (double) counts.size() / countsSoFar);
         if (shift != 0) {
             // A pause begins in a lull, so a rise is rarely chance. But sessions that vary little may be a full pool.
+            // Scene: busier.
             boolean isBusier = shift > 0 && MAX_MEAN_PER_VARIANCE * counts.variance() > counts.mean();
             double varianceOfShift = (isBusier ? VARIANCE_SHARE_FOR_RISE : 1) * Math.max(variance, counts.variance());
             weight = Math.max(weight, shift * shift / (shift * shift + varianceOfShift));

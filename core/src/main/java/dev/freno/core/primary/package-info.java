@@ -32,7 +32,8 @@
  * chunks are as quick as before, so their apps continue. A job that starts during a surge has no earlier chunks. It gets
  * one turn if the surge is small, and has outlasted a rest of all jobs.
  *
- * <p>The scenes are in {@code BottleneckSimulationTest} and {@code OverloadSimulationTest}.
+ * <p>Each special rule names a scene whose row in {@code scenes.txt} worsens without that rule, or else a unit test. Most
+ * scenes are in {@code BottleneckSimulationTest} and {@code OverloadSimulationTest}.
  */
 @NullMarked
 package dev.freno.core.primary;

@@ -76,6 +76,48 @@ class RoomGuessTest {
     }
 
     @Test
+    void furtherSurgeStopsAnAppThatHasPassedItsTrial() {
+        assertThat(requestRoomAfterChunksInSurge(CHUNK_TIME)).isEqualTo(HoldReason.NONE);
+
+        countFor(1, 40, 0, QUICK_QUERY);
+
+        assertThat(requestRoom(0)).isEqualTo(HoldReason.QUEUE);
+    }
+
+    @Test
+    void chunksThatBecomeMuchQuickerDoNotProveMoreTurns() {
+        countFor(1, 16, 0, QUICK_QUERY);
+        assertThat(requestRoom(1)).isEqualTo(HoldReason.QUEUE);
+        runChunks(4 * CHUNK_TIME, 16, 1);
+        assertThat(requestRoom(1)).isEqualTo(HoldReason.NONE);
+
+        runChunks(CHUNK_TIME, 16, 2);
+
+        assertThat(requestRoom(1)).isEqualTo(HoldReason.QUEUE);
+    }
+
+    @Test
+    void firstTurnOfAnAppDoesNotWaitForTheLimit() {
+        Demand firstTurn = new Demand(new ChunkTrial(false), 0, false, 1);
+
+        assertThat(requestRoom(1)).isEqualTo(HoldReason.LIMIT);
+        assertThat(guess.requestRoom(firstTurn, false, 0, now)).isEqualTo(HoldReason.NONE);
+    }
+
+    @Test
+    void smallSurgeThatReturnsAfterItsQueueHasDrainedBecomesUsual() {
+        countFor(1, 8, 0, QUICK_QUERY);
+        countFor(COUNT_INTERVAL, 1, 0, QUICK_QUERY);
+        assertThat(requestRoom(1)).isEqualTo(HoldReason.PAUSE);
+
+        for (int count = 0; count < 22; count++) {
+            countFor(COUNT_INTERVAL, count % 2 == 0 ? 10 : 6, 0, QUICK_QUERY);
+        }
+
+        assertThat(guess.usual().mean()).isGreaterThan(6);
+    }
+
+    @Test
     void steadySessionsBecomeUsualOnlyAfterAnHour() {
         countFor(59 * 60, 16, 0, QUICK_QUERY);
         assertThat(guess.usual().mean()).isLessThan(3);
@@ -87,18 +129,18 @@ class RoomGuessTest {
     }
 
     private HoldReason requestRoomAfterChunksInSurge(double chunkTime) {
-        runChunks(CHUNK_TIME, 2);
+        runChunks(CHUNK_TIME, 2, 1);
         countFor(1, 16, 0, QUICK_QUERY);
         assertThat(requestRoom(0)).isEqualTo(HoldReason.QUEUE);
-        runChunks(chunkTime, 16);
+        runChunks(chunkTime, 16, 1);
         return requestRoom(0);
     }
 
-    private void runChunks(double chunkTime, int applicationSessions) {
+    private void runChunks(double chunkTime, int applicationSessions, int running) {
         for (int chunk = 0; chunk < 10; chunk++) {
             double startedAt = now;
-            boolean isTimed = guess.recordStart(trial, 1, now);
-            countFor(chunkTime, applicationSessions, 1, QUICK_QUERY);
+            boolean isTimed = guess.recordStart(trial, running, now);
+            countFor(chunkTime, applicationSessions, running, QUICK_QUERY);
             guess.recordEnd(now);
             if (isTimed) {
                 guess.recordChunkTime(trial, startedAt, now);

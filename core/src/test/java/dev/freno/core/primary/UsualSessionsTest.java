@@ -15,6 +15,11 @@ class UsualSessionsTest {
         assertThat(meanAfterPause(3, 5)).isLessThan(meanAfterPause(2, 6));
     }
 
+    @Test
+    void pauseWithASmallExhaustedPoolLeavesTheUsualNumber() {
+        assertThat(meanAfterPause(4, 4)).isLessThan(2.1);
+    }
+
     /** The application usually has two sessions on average. In the pause, its sessions alternate between two numbers. */
     private static double meanAfterPause(int low, int high) {
         UsualSessions usual = new UsualSessions();

@@ -270,7 +270,9 @@ class PrimarySessionSamplerTest {
                         "client",
                         freno.now + wait.toNanos(),
                         _ -> {})
-                .thenApply(_ -> loop.eventLoop().schedule(() -> startWorker(worker), 100, TimeUnit.MILLISECONDS));
+                .thenRun(() -> {
+                    var _ = loop.eventLoop().schedule(() -> startWorker(worker), 100, TimeUnit.MILLISECONDS);
+                });
     }
 
     @Test

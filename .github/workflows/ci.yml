@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lint, bare, slow, packages, upgrades]
+        part: [lint, bare, slow, packages, upgrades, pairs]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     # .ci/run installs Debian's packages, and tests the freno package in a chroot with its own mounts and network.

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * archives. The archives save most of the CPU time of a start, and the tests start many processes. If the build has not
  * provided jars, as in an IDE, the command runs with the tests' class path instead.
  */
-final class InstalledProgram {
+public final class InstalledProgram {
     /** The system property in which the build passes the path of freno's jar. */
     private static final String JAR = "freno.jar";
 
@@ -29,7 +29,7 @@ final class InstalledProgram {
     private InstalledProgram() {}
 
     /** Returns the command line that starts freno in a separate JVM, without freno's arguments. */
-    static List<String> commandLine() {
+    public static List<String> commandLine() {
         return commandLine(List.of());
     }
 

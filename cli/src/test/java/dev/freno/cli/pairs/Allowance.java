@@ -1,0 +1,32 @@
+package dev.freno.cli.pairs;
+
+/** The exceptions to the four properties. Each quotes the manual, and {@code AllowanceTest} finds the quote there. */
+enum Allowance {
+    /** With the fewest rights, the row's capacity is higher by the sessions that the coarse count includes. */
+    COARSE_COUNT("rights.md", "a `Capacity` leaves room for a count that is too high"),
+
+    /** Without a capacity, workers beside sessions that only a coarse count includes need not keep their speed. */
+    NEW_STEADY_SESSIONS("primary.md", "beside many new, steady sessions"),
+
+    /** Beside streamed reads, which look like an exhausted pool to {@code freno change}, that job gets this flag. */
+    IGNORED_LOAD("pace.md", "beside those, use `--ignore load`"),
+
+    /** On MySQL without a capacity or a replica, the queue is so short that fewer than 40 threads run. */
+    THREADS_WITHOUT_REPLICA("hosts.md", "while at most 40 threads run");
+
+    final String page;
+    final String quote;
+
+    Allowance(String page, String quote) {
+        this.page = page;
+        this.quote = quote;
+    }
+
+    /** Returns the condition, and logs the exception if the condition is true. */
+    boolean appliesIf(Row row, boolean condition) {
+        if (condition) {
+            System.out.println(row + ": " + page + " allows for: " + quote);
+        }
+        return condition;
+    }
+}

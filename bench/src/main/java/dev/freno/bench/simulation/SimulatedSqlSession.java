@@ -64,6 +64,11 @@ final class SimulatedSqlSession implements InvocationHandler {
             case "createStatement", "getMetaData", "getResultSet" -> viewAs(method.getReturnType());
             case "getDatabaseProductVersion" -> isMariaDb() ? "11.4.0-MariaDB" : "8.4.0";
             case "execute" -> execute((String) arguments[0]);
+            case "executeQuery" -> {
+                execute((String) arguments[0]);
+                yield viewAs(method.getReturnType());
+            }
+            case "setFetchSize" -> null;
             case "getColumnCount" -> columns.size();
             case "getColumnLabel" -> columns.get((int) arguments[0] - 1);
             case "getColumnType" -> Types.VARCHAR;

@@ -11,6 +11,9 @@ enum Allowance {
     /** Beside streamed reads, which look like an exhausted pool to {@code freno change}, that job gets this flag. */
     IGNORED_LOAD("pace.md", "beside those, use `--ignore load`"),
 
+    /** On a MariaDB pair, {@code freno change} gets the right to read the replication status. */
+    REPLICATING_PRIMARY("rights.md", "the job does not start on a primary that also replicates"),
+
     /** On MySQL without a capacity or a replica, the queue is so short that fewer than 40 threads run. */
     THREADS_WITHOUT_REPLICA("hosts.md", "while at most 40 threads run");
 

@@ -169,8 +169,18 @@ final class Databases implements AutoCloseable {
                 primary().execute("grant " + rightToFindReplicas() + " on *.* to freno");
             }
         }
+        if (Allowance.REPLICATING_PRIMARY.appliesIf(row, changesMariaDbPairWithFewestRights())) {
+            primary().execute("grant " + rightToMeasureLag() + " on *.* to app");
+        }
         // PyMySQL needs a further package for an account's first login with caching_sha2_password.
         primary().connect(new DatabaseAccount("app", password), "").close();
+    }
+
+    private boolean changesMariaDbPairWithFewestRights() {
+        return row.server() == Row.Server.MARIADB
+                && row.store() == Row.Store.PASSIVE_PRIMARY
+                && row.account() == Row.Account.FEWEST_RIGHTS
+                && row.job() == Row.Job.CHANGE;
     }
 
     String rightToMeasureLag() {

@@ -8,6 +8,9 @@ enum Allowance {
     /** Without a capacity, workers beside sessions that only a coarse count includes need not keep their speed. */
     NEW_STEADY_SESSIONS("primary.md", "beside many new, steady sessions"),
 
+    /** Without a capacity, a coarse count may report the neighbour's sleeping or waiting sessions as an overload. */
+    SEEMING_OVERLOAD("rights.md", "all waits for named locks count as active"),
+
     /** Beside streamed reads, which look like an exhausted pool to {@code freno change}, that job gets this flag. */
     IGNORED_LOAD("pace.md", "beside those, use `--ignore load`"),
 

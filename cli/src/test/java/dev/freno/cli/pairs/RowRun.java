@@ -85,6 +85,10 @@ final class RowRun {
         return row.account() == Row.Account.FEWEST_RIGHTS;
     }
 
+    private boolean guessesBesideMiscountedSessions() {
+        return capacity == 0 && hasCoarseCount() && row.neighbour().parkedSessions > 0;
+    }
+
     /** A store without turns has no use for a count, unless the store has a capacity. */
     private boolean countsSessions() {
         return capacity > 0 || row.store() != Row.Store.HEARTBEAT;
@@ -187,8 +191,7 @@ final class RowRun {
     }
 
     private void awaitMostOfTheSpeed() {
-        boolean hasNewSessions = hasCoarseCount() && row.neighbour().parkedSessions > 0;
-        if (Allowance.NEW_STEADY_SESSIONS.appliesIf(row, capacity == 0 && hasNewSessions && row.job().takesTurns)) {
+        if (Allowance.NEW_STEADY_SESSIONS.appliesIf(row, guessesBesideMiscountedSessions() && row.job().takesTurns)) {
             awaitNextChunks(Property.ROOM);
             return;
         }
@@ -295,6 +298,7 @@ final class RowRun {
                     () -> assertThat(readActiveSessions(service.explain("observer")))
                             .isBetween(active - 1, active + 1));
         }
+        boolean maySeemOverloaded = Allowance.SEEMING_OVERLOAD.appliesIf(row, guessesBesideMiscountedSessions());
         await(Property.ONE_TRUTH, "all reports show that the store accepts writes", () -> {
             assertStatus(service.checkPlainly(), 200);
             assertStatus(service.explain("observer"), 200);
@@ -302,9 +306,11 @@ final class RowRun {
             assertThat(service.readMetric("freno_store_refuses"))
                     .as("freno_store_refuses")
                     .isZero();
-            assertThat(service.readMetric("freno_primary_overloaded"))
-                    .as("freno_primary_overloaded")
-                    .isNotEqualTo(1);
+            if (!maySeemOverloaded) {
+                assertThat(service.readMetric("freno_primary_overloaded"))
+                        .as("freno_primary_overloaded")
+                        .isNotEqualTo(1);
+            }
             assertThat(service.runStatus()).contains("accepts writes");
         });
     }

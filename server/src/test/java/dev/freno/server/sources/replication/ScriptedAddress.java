@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 
 /** A loopback address that answers the SQL of host discovery as the MySQL server that a test has put there. */
 final class ScriptedAddress implements AutoCloseable {
+    private static final String REPLICATION_USER = "replica";
+
     private final ScriptedMySqlServer listener = ScriptedMySqlServer.of("8.4.0", this::answer);
 
     /** The server at this address; null while none answers. */
@@ -54,8 +56,13 @@ final class ScriptedAddress implements AutoCloseable {
     }
 
     private void setChannel(ScriptedAddress source, String isRunning) {
-        server.channels = List.of(
-                List.of("127.0.0.1", "" + source.key().port(), source.server.id, source.server.uuid, isRunning));
+        server.channels = List.of(List.of(
+                "127.0.0.1",
+                "" + source.key().port(),
+                source.server.id,
+                source.server.uuid,
+                isRunning,
+                REPLICATION_USER));
     }
 
     private Answer answer(String sql) {
@@ -71,17 +78,25 @@ final class ScriptedAddress implements AutoCloseable {
                     "id uuid hostname generated_uuid",
                     List.of(List.of(current.id, current.uuid, current.hostName, current.generatedUuid)));
         }
-        if (sql.startsWith("select id, user, host")) {
-            return rows(
-                    "host",
-                    current.replicas.stream().map(_ -> List.of("127.0.0.1")).toList());
-        }
         return switch (sql) {
             case "show replica status" ->
-                rows("Source_Host Source_Port Source_Server_Id Source_UUID Replica_IO_Running", current.channels);
+                rows(
+                        "Source_Host Source_Port Source_Server_Id Source_UUID Replica_IO_Running Source_User",
+                        current.channels);
             case "show replicas" -> rows("Server_Id Replica_UUID Host Port", current.replicas);
+            case "show processlist" -> listSessions(current);
             default -> rows("name value", List.of());
         };
+    }
+
+    /** Lists freno's own session, and a binlog dump thread for each replica. */
+    private static Answer listSessions(Server server) {
+        List<String> ownSession = List.of("1", "freno", "127.0.0.1", "", "Query", "0", "", "show processlist");
+        List<String> dumpThread = List.of("2", REPLICATION_USER, "127.0.0.1", "", "Binlog Dump", "0", "", "");
+        return rows(
+                "Id User Host db Command Time State Info",
+                Stream.concat(Stream.of(ownSession), server.replicas.stream().map(_ -> dumpThread))
+                        .toList());
     }
 
     private static Answer rows(String columns, List<List<String>> rows) {

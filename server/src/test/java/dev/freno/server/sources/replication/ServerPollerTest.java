@@ -77,8 +77,10 @@ class ServerPollerTest {
     @Test
     @Tag("slow")
     void onlyTheConnectionToASeedIsRenewed() {
-        ScriptedMySqlServer.Answer oneRow =
-                new ScriptedMySqlServer.Answer.Rows(List.of("id", "value"), List.of(List.of("1", "")));
+        // The same row answers each query of discovery, including SHOW PROCESSLIST.
+        ScriptedMySqlServer.Answer oneRow = new ScriptedMySqlServer.Answer.Rows(
+                List.of("id", "value", "user", "host", "db", "command", "time", "state", "info"),
+                List.of(List.of("1", "", "", "", "", "Binlog Dump", "", "", "")));
         try (ScriptedMySqlServer seed = ScriptedMySqlServer.of("8.4.0", _ -> oneRow);
                 ScriptedMySqlServer other = ScriptedMySqlServer.of("8.4.0", _ -> oneRow)) {
             for (int second = 0; second < 20; second++) {

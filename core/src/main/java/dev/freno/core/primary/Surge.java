@@ -27,7 +27,7 @@ final class Surge {
     private static final double MAX_GAP = 3;
 
     /**
-     * For this many seconds after its first count, a node doubts its usual sessions, which may be those of an overload.
+     * For this many seconds after the first count, the usual number of sessions may have been learned in an overload.
      * Scene: {@code nodeThatStartsDuringAStallSparesTheApplication}.
      */
     private static final double CAUTIOUS_SECONDS = 300;

@@ -115,8 +115,8 @@ final class MySqlSessionCounter {
     }
 
     /**
-     * A job that streams its rows leaves its reader blocked on the socket. A young statement in that state counts, because
-     * a thread that has lost its core while it sends its result has the same state.
+     * A session that streams rows to a slow client is blocked on its socket. In the statement's first second, the session
+     * still counts, because a thread that waits for a CPU core while it sends a result has the same state.
      */
     private static boolean waitsForItsClient(ProcessListRow session) {
         return NETWORK_STATES.contains(session.state()) && session.seconds() >= 1;

@@ -3,7 +3,7 @@ package dev.freno.core.primary;
 /**
  * Detects that the chunks leave the primary no free core. A session whose next statement waits for a core still shows
  * as idle, so on MariaDB, an application with a queue of seconds can have fewer active sessions than usual. But the
- * query that counts the sessions then waits for a core, too. Scene:
+ * query that the node times at each count then waits for a core, too. Scene:
  * {@code slowCountsLimitTheTurnsOnlyIfTheChunksStarveAnApplication}.
  */
 final class CoreShortage {

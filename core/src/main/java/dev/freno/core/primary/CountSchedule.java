@@ -63,12 +63,12 @@ public final class CountSchedule {
         addLatest(roundTrips, seconds);
     }
 
-    /** Records for how long the node has waited for a count. */
-    public void recordCount(double queryTime) {
+    /** Records for how long the node has waited for all queries of one count. */
+    public void recordCount(double queryTime, int queries) {
         addLatest(countTimes, queryTime);
         double roundTrip = roundTrips.isEmpty() ? 0 : Collections.min(roundTrips);
         // The first count is slow for other reasons, such as the server's cold caches.
-        double workTime = countTimes.size() == 1 ? 0 : Collections.min(countTimes) - roundTrip;
+        double workTime = countTimes.size() == 1 ? 0 : Collections.min(countTimes) - queries * roundTrip;
         pause = Math.clamp(PAUSE_PER_WORK_TIME * workTime, FREQUENT_INTERVAL, MAX_PAUSE_FOR_COST);
     }
 

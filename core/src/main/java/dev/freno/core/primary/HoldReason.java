@@ -6,7 +6,7 @@ public enum HoldReason {
     NONE,
     /** The application has so many sessions that its requests seem to queue. */
     QUEUE,
-    /** The query that counts the sessions waits for a CPU core, so the application's statements probably wait, too. */
+    /** The node's own query waits for a CPU core, so the application's statements probably wait, too. */
     CORES,
     /** The application has or just had far more sessions than usual, so the turns start one by one. */
     SURGE,

@@ -33,7 +33,7 @@ class CountScheduleTest {
         recordQueries(0.001, 0.01);
 
         schedule.recordRoundTrip(0.2);
-        schedule.recordCount(0.3);
+        schedule.recordCount(0.3, 1);
 
         assertThat(schedule.interval(true)).isCloseTo(0.16, within(1e-9));
     }
@@ -62,7 +62,7 @@ class CountScheduleTest {
     private void recordQueries(double roundTrip, double work) {
         for (int query = 0; query < 16; query++) {
             schedule.recordRoundTrip(roundTrip);
-            schedule.recordCount(roundTrip + work);
+            schedule.recordCount(roundTrip + work, 1);
         }
     }
 }

@@ -236,7 +236,7 @@ final class SimulatedStore {
             double queryTime = networkTime + countTime.applyAsDouble(runningChunks);
             crossNetwork(networkTime / 2, () -> {
                 ledger.recordActiveSessions(sessions, chunksBefore, queryTime, time.clock());
-                schedule.recordCount(queryTime);
+                schedule.recordCount(queryTime, 1);
             });
         });
     }

@@ -9,8 +9,10 @@ import dev.freno.core.store.TurnSettings;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.probe.ProbeIntervals;
 import dev.freno.server.stores.probe.ProbeRequest;
+import dev.freno.server.stores.probe.ProbeRequest.ProbeType;
 import dev.freno.server.stores.probe.ProbeResult;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,11 @@ final class PrimarySessionSampler {
     private long demandUntilNanos = Long.MIN_VALUE;
     private int chunksBefore;
     private boolean isFrequent;
+    private boolean isCountCoarse;
+    /** The CPU query that precedes the next count; null until that query has run. */
+    private @Nullable TimedQuery cpuQuery;
+
+    private record TimedQuery(long askedNanos, long durationNanos) {}
 
     /** After a failover, another server can answer at the same address. */
     private record CountedServer(InstanceKey address, String id) {}
@@ -77,7 +84,16 @@ final class PrimarySessionSampler {
             intervalNanos = Math.max(intervalNanos, intervals.baseInterval().toNanos());
         }
         long dueNanos = countedNanos == NOT_COUNTED ? 0 : countedNanos + intervalNanos;
-        return isCounting() ? new ProbeRequest(ProbeRequest.ProbeType.ACTIVE_SESSIONS, dueNanos) : ProbeRequest.NONE;
+        ProbeType type = cpuQuery == null && needsCpuQuery() ? ProbeType.CPU_QUERY : ProbeType.ACTIVE_SESSIONS;
+        return isCounting() ? new ProbeRequest(type, dueNanos) : ProbeRequest.NONE;
+    }
+
+    /**
+     * The guess infers a shortage of cores from the duration of a query. {@code SHOW PROCESSLIST} needs too little CPU
+     * time for that, and mostly stays quick on a saturated machine. A coarse count runs the CPU query anyway.
+     */
+    private boolean needsCpuQuery() {
+        return hidesWaitsForCores && needsUsualSessions && intervals.isLeader() && !isCountCoarse;
     }
 
     /** Follows the requests of jobs, and changes of the primary. */
@@ -103,6 +119,7 @@ final class PrimarySessionSampler {
     private void discardCount(@Nullable String problem) {
         live.setSessionCountProblem(problem);
         countedNanos = NOT_COUNTED;
+        cpuQuery = null;
         isFrequent = false;
     }
 
@@ -123,24 +140,34 @@ final class PrimarySessionSampler {
         chunksBefore = live.turns().possibleChunks();
     }
 
+    void recordCpuQuery(long askedNanos, long nowNanos) {
+        cpuQuery = new TimedQuery(askedNanos, nowNanos - askedNanos);
+    }
+
     void recordResult(ProbedServer server, ProbeResult.SessionResult result, long askedNanos, long nowNanos) {
         if (!server.equals(servers.findOnlyPrimary())) {
             return; // the server was demoted during the query
         }
+        TimedQuery countQuery = new TimedQuery(askedNanos, nowNanos - askedNanos);
+        List<TimedQuery> queries = cpuQuery == null ? List.of(countQuery) : List.of(cpuQuery, countQuery);
+        cpuQuery = null;
         followPrimary(server);
-        countedNanos = askedNanos;
+        countedNanos = queries.getFirst().askedNanos;
         switch (result) {
             case ProbeResult.ActiveSessions(int count, boolean includesBinlogDumps) -> {
+                isCountCoarse = includesBinlogDumps;
                 int sessions = Math.max(0, count - (includesBinlogDumps ? servers.countDirectReplicas(server) : 0));
                 if (intervals.isLeader()) {
-                    long waitedNanos = hidesWaitsForCores ? nowNanos - askedNanos : 0;
+                    long waitedNanos = hidesWaitsForCores ? queries.getFirst().durationNanos : 0;
                     live.turns().recordActiveSessions(sessions, chunksBefore, waitedNanos, nowNanos);
                 } else {
                     live.turns().recordSessionsAsFollower(sessions, nowNanos);
                 }
                 live.setSessionCount(new SessionCount.Counted(
                         server.key, sessions, live.turns().countYieldingSessions(), nowNanos));
-                schedule.recordCount((nowNanos - askedNanos) / NANOS_PER_SECOND);
+                long totalNanos =
+                        queries.stream().mapToLong(TimedQuery::durationNanos).sum();
+                schedule.recordCount(totalNanos / NANOS_PER_SECOND, queries.size());
             }
             case ProbeResult.UncountedSessions(String error) -> {
                 live.setSessionCountProblem("the query fails on " + server.key + " (" + error

@@ -239,13 +239,56 @@ class PrimarySessionSamplerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, false", "10, true"})
-    void countsThatSeveralChunksDelayShowAShortageOfCores(int delayMillis, boolean isShortage) {
+    @CsvSource({"0, true, false, true", "4, true, false, false", "0, false, false, false", "0, true, true, false"})
+    void cpuQueryPrecedesOnlyTheExactCountsOfALeaderWithoutACapacity(
+            int capacity, boolean isLeader, boolean isCoarse, boolean runsCpuQuery) {
+        setup.turns = new TurnSettings(TurnSettings.Mode.ON, Set.of(), capacity);
+        primary.sessions = new ProbeResult.ActiveSessions(0, isCoarse);
+        start();
+        freno.store.leadershipChanged(isLeader);
+        advance(5000);
+        primary.cpuQueries = 0;
+
+        assertThat(countsInOneSecond()).isOne();
+        assertThat(primary.cpuQueries).isEqualTo(runsCpuQuery ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            round trip, work, fewest counts, most counts
+            0,          1,    19,            20
+            8,          1,    17,            20
+            0,          15,   4,             5
+            """)
+    void costlyCpuQueryMakesTheCountsRarerButItsRoundTripDoesNot(int roundTrip, int work, int fewest, int most) {
         setup.turns = TurnSettings.DEFAULT;
-        setSessions(primary, 2);
+        roundTripMillis = roundTrip;
+        primary.duringCpuQuery = () -> advance(roundTrip + work);
+        primary.duringSessionCount = () -> advance(roundTrip);
+        start();
+        startWorker("w1");
+        startWorker("w2");
+        advance(1000);
+
+        assertThat(countsInOneSecond()).isBetween(fewest, most);
+    }
+
+    @ParameterizedTest
+    @CsvSource(useHeadersInDisplayName = true, textBlock = """
+            coarse, delay of the CPU query, delay of the count, shortage
+            false,  0,                      0,                  false
+            false,  10,                     0,                  true
+            false,  0,                      10,                 false
+            true,   0,                      10,                 true
+            """)
+    void cpuQueryThatSeveralChunksDelayShowsAShortageOfCores(
+            boolean isCoarse, int cpuQueryMillis, int countMillis, boolean isShortage) {
+        setup.turns = TurnSettings.DEFAULT;
+        primary.sessions = new ProbeResult.ActiveSessions(2, isCoarse);
         start();
         advance(10_000);
-        primary.duringSessionCount = () -> advance(freno.live.turns().possibleChunks() > 1 ? delayMillis : 0);
+        primary.duringCpuQuery = () -> advance(freno.live.turns().possibleChunks() > 1 ? cpuQueryMillis : 0);
+        primary.duringSessionCount = () -> advance(freno.live.turns().possibleChunks() > 1 ? countMillis : 0);
 
         for (int worker = 0; worker < 8; worker++) {
             startWorker("w" + worker);

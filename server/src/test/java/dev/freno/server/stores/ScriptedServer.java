@@ -89,6 +89,8 @@ class ScriptedServer {
     ProbeResult.SessionResult sessions = new ProbeResult.UncountedSessions("access denied");
     int sessionCounts;
     Runnable duringSessionCount = () -> {};
+    int cpuQueries;
+    Runnable duringCpuQuery = () -> {};
 
     ScriptedServer(int port) {
         this.address = new InstanceKey("db", port);
@@ -203,6 +205,13 @@ class ScriptedServer {
                 sessionCounts++;
                 duringSessionCount.run();
                 return sessions;
+            }
+
+            @Override
+            public ProbeResult.CpuQuery runCpuQuery() {
+                cpuQueries++;
+                duringCpuQuery.run();
+                return new ProbeResult.CpuQuery();
             }
 
             @Override

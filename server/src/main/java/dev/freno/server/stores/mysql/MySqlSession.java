@@ -149,6 +149,11 @@ final class MySqlSession extends SqlSession {
     }
 
     @Override
+    public ProbeResult.CpuQuery runCpuQuery() throws ServerException {
+        return runMetricQuery(sessionCounter::runCpuQuery, _ -> new ProbeResult.CpuQuery());
+    }
+
+    @Override
     public OptionalLong countWrittenBytes() throws ServerException {
         return runMetricQuery(
                 () -> dialect.runWithDialectFallback(replication::countWrittenBytes), _ -> OptionalLong.empty());

@@ -5,6 +5,7 @@ import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ProcessListRow;
 import dev.freno.server.stores.probe.ProbeResult.ActiveSessions;
+import dev.freno.server.stores.probe.ProbeResult.CpuQuery;
 import dev.freno.server.stores.probe.ProbeResult.SessionResult;
 import dev.freno.server.stores.probe.ProbeResult.UncountedSessions;
 import java.sql.SQLException;
@@ -73,6 +74,12 @@ final class MySqlSessionCounter {
             }
         }
         return countRunningThreads();
+    }
+
+    /** Runs the query of the coarse count, for which the server computes all its status variables. */
+    CpuQuery runCpuQuery() throws SQLException {
+        connection.query(RUNNING_THREADS);
+        return new CpuQuery();
     }
 
     /** Counts the active sessions that do not wait for a lock. Fails without {@code PROCESS}. */

@@ -49,6 +49,11 @@ public interface DatabaseSession extends AutoCloseable {
         return new ProbeResult.UncountedSessions("not supported");
     }
 
+    /** Runs a query that needs about a millisecond of CPU time, whatever the other sessions run. Ignores a rejection. */
+    default ProbeResult.CpuQuery runCpuQuery() throws ServerException {
+        return new ProbeResult.CpuQuery();
+    }
+
     /**
      * Reads a counter of the bytes in a primary's log, which may restart at any time. Empty if the server has no log, or
      * rejects the query.

@@ -26,6 +26,8 @@ public record ProbeRequest(
         METRIC_OF_FOLLOWERS,
         /** Counts a primary's active sessions, which limit the turns that run at once. */
         ACTIVE_SESSIONS,
+        /** Runs a query whose duration shows whether statements wait for one of the primary's CPU cores. */
+        CPU_QUERY,
         /** Finds out, once for each connection to a primary, how its bytes are to be counted. */
         BYTE_COUNT_SETUP,
         /** Counts the bytes that a primary has written to its log, from which the backlog of its replicas follows. */

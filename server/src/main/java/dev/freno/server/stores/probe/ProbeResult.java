@@ -36,6 +36,9 @@ public sealed interface ProbeResult {
 
     record UncountedSessions(String error) implements SessionResult {}
 
+    /** Has no value, because only the duration of the probe matters. */
+    record CpuQuery() implements ProbeResult {}
+
     /** Runs a probe on a session, and blocks until the server has answered. */
     static ProbeResult runProbe(ProbeRequest request, DatabaseSession session, long askedNanos) throws ServerException {
         return switch (request.subject()) {
@@ -45,6 +48,7 @@ public sealed interface ProbeResult {
             case METRIC_OF_FOLLOWERS ->
                 new StandbyOrSlotMetrics(session.readStandbyOrSlotMetrics(request.metric(), askedNanos));
             case ACTIVE_SESSIONS -> session.countActiveSessions();
+            case CPU_QUERY -> session.runCpuQuery();
             case BYTE_COUNT_SETUP ->
                 new ByteCountSetup(session.readServerFingerprint(), session.needsConnectionForByteCounts());
             case WRITTEN_BYTES -> new WrittenBytes(session.countWrittenBytes());

@@ -33,6 +33,18 @@ class RunCommandIT {
         node.runAsOperator("unthrottle", "job");
     }
 
+    /** Killing {@code freno run} ends its command, but the command's child process may continue. */
+    @AfterEach
+    void killChildOfJob() throws IOException {
+        Path file = directory.resolve("pid");
+        String pid = Files.exists(file) ? Files.readString(file).strip() : "";
+        if (!pid.isEmpty()) {
+            ProcessHandle.of(Long.parseLong(pid))
+                    .filter(child -> child.info().commandLine().orElse("").contains(">>ticks"))
+                    .ifPresent(ProcessHandle::destroyForcibly);
+        }
+    }
+
     private FrenoProcess start(String... arguments) {
         return FrenoProcess.start(
                 directory,

@@ -30,6 +30,12 @@ final class CapacityDiagnosis {
     /** Sessions that stay above the capacity for this many seconds are no longer those of overshooting workers. */
     private static final int MAX_DRAIN_SECONDS = 30;
 
+    /**
+     * The usual number stops rising once the primary has had no room for this many seconds. It would otherwise follow a
+     * queue that grows slowly, say from 4 to 40 sessions within two hours.
+     */
+    private static final int MAX_FULL_SECONDS_OF_RISE = 30;
+
     /** A finding outlasts lower counts for this time, because single counts scatter widely. */
     private static final long RECENT_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -76,8 +82,9 @@ final class CapacityDiagnosis {
         if (!hasPlainApps || load.overloadedSeconds() >= MAX_DRAIN_SECONDS) {
             refills = 0;
         }
-        boolean mayRise =
-                !isPeak && isShorterThanSample(correctLoad(load, nowNanos).overloadedSeconds());
+        boolean mayRise = !isPeak
+                && load.overloadedSeconds() < MAX_FULL_SECONDS_OF_RISE
+                && isShorterThanSample(correctLoad(load, nowNanos).overloadedSeconds());
         double rise = mayRise ? RISE_WEIGHT * Math.max(0, load.activeSessions() - usualSessions) : 0;
         usualSessions = Math.min(load.usualSessions(), usualSessions + rise);
     }

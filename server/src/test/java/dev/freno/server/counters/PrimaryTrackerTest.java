@@ -139,6 +139,33 @@ class PrimaryTrackerTest {
         assertThat(tracker.findAdvice(load, nowNanos)).startsWith("The sessions stay high");
     }
 
+    /** Regression: the usual number followed such a load without a limit, so the alert never fired. */
+    @Test
+    void loadThatCreepsFarAboveTheCapacityIsAnOverload() {
+        repeatCounts(600, List.of(), 0, 3, 5, 4);
+        for (int sessions = 5; sessions <= 7; sessions++) {
+            repeatCounts(600, List.of(WITH_TURNS), 0, sessions);
+        }
+        assertThat(eventsWithCapacity).isZero();
+        for (int sessions = 8; sessions <= 16; sessions++) {
+            repeatCounts(600, List.of(WITH_TURNS), 0, sessions);
+        }
+
+        assertThat(eventsWithCapacity).isEqualTo(1);
+        assertThat(tracker.hasLastingOverload()).isTrue();
+    }
+
+    @Test
+    void applicationThatGetsBusierButKeepsFallingBelowTheCapacityIsNoOverload() {
+        for (int sessions = 4; sessions <= 16; sessions++) {
+            repeatCounts(600, List.of(WITH_TURNS), 0, 3, sessions, sessions, sessions, sessions, sessions, sessions);
+        }
+        PrimaryLoad load = repeatCounts(120, List.of(WITH_TURNS), 0, 16);
+
+        assertThat(eventsWithCapacity).isZero();
+        assertThat(tracker.findAdvice(load, nowNanos)).contains("the capacity is too low");
+    }
+
     /** Regression: these workers were never reported as an overload, and the advice was to raise the capacity. */
     @Test
     void workersThatKeepOvershootingTheCapacityAreAnOverload() {

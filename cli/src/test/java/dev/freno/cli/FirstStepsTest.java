@@ -11,9 +11,12 @@ import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.GroupSecret;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +87,24 @@ class FirstStepsTest {
         out.getBuffer().setLength(0);
         assertThat(run("config", "check", file.toString())).isZero();
         assertThat(out.toString()).endsWith("fine, 0 stores\n");
+    }
+
+    /** Regression: the output began with "fine", although the command then failed. */
+    @Test
+    @Tag("slow")
+    void configCheckDoesNotCallAFileFineIfAConnectionFails() throws Exception {
+        int closedPort;
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            closedPort = socket.getLocalPort();
+        }
+        Path file = Files.writeString(directory.resolve("closed.json"), """
+                {"Stores": {"MySQL": {"User": "freno", "Clusters": {
+                  "shop": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:%d"]}}}}}}""".formatted(closedPort));
+
+        assertThat(run("config", "check", "--connect", file.toString())).isEqualTo(1);
+        assertThat(out.toString())
+                .containsSubsequence("error: mysql/shop", "valid, but a store does not work")
+                .doesNotContain("fine, ");
     }
 
     /** Regression: one command took the file only as an argument, and the other only with {@code --config}. */

@@ -220,8 +220,11 @@ public final class ConfigCommand extends CommandGroup {
             return EXIT_FAILED;
         }
         int stores = checked.stores().size();
-        printToStdout((file == null ? "" : file + ": ") + "fine, " + stores + (stores == 1 ? " store" : " stores")
-                + describeRunningNode(sources));
+        boolean isFine = !connect || DatabaseConnectionCheck.run(checked.stores(), out());
+        String verdict = isFine
+                ? "fine, " + stores + (stores == 1 ? " store" : " stores")
+                : "valid, but a store does not work, as shown above";
+        printToStdout((file == null ? "" : file + ": ") + verdict + describeRunningNode(sources));
         if (checked.listenPort() == ORIGINAL_PORT && originalNotes.isEmpty() && stores > 0) {
             out().println("note: the node listens on port " + ORIGINAL_PORT + ", the default of ListenPort. Clients ask"
                     + " port 9777 unless FRENO_URL names another");
@@ -232,7 +235,7 @@ public final class ConfigCommand extends CommandGroup {
         }
         CertificateExpiryMonitor.findExpiryWarnings(checked, Instant.now())
                 .forEach(warning -> out().println("warning: " + warning));
-        return !connect || DatabaseConnectionCheck.run(checked.stores(), out()) ? EXIT_OK : EXIT_FAILED;
+        return isFine ? EXIT_OK : EXIT_FAILED;
     }
 
     /**

@@ -73,7 +73,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The primary of {{ $labels.store }} has been overloaded for half a minute, and jobs are involved."
+          summary: "The primary of {{ $labels.store }} has been overloaded for half a minute. A job has asked to write meanwhile, or just before."
           action: See the sessions and the jobs with freno status. If the application is slow, hold the jobs with freno pause --for 10m.
           docs: /docs/on-call.html#frenoprimaryoverloaded
 

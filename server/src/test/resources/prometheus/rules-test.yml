@@ -64,7 +64,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: freno, store: mysql/main1, severity: warning}
             exp_annotations:
-              summary: The primary of mysql/main1 has been overloaded for half a minute, and jobs are involved.
+              summary: The primary of mysql/main1 has been overloaded for half a minute. A job has asked to write meanwhile, or just before.
               action: See the sessions and the jobs with freno status. If the application is slow, hold the jobs with freno pause --for 10m.
               docs: /docs/on-call.html#frenoprimaryoverloaded
       - {eval_time: 3m, alertname: FrenoPrimaryOverloaded}

@@ -153,7 +153,7 @@ final class AppWaitTracker {
         long turns = recentWork.countTurns();
         boolean takesTurns = (turnsOfStore > 0 && (turns > 0 || workers > 0)) || (mayBeBlocked && hasTakenTurn);
         long silentSeconds = roundDownToSeconds(silentMillis);
-        String silence = mayBeBlocked && silentSeconds > 0 ? "may be blocked on the primary" : "";
+        String silence = mayBeBlocked && silentSeconds > 0 ? "may be blocked on the primary, or has ended" : "";
         return new AppAtWork(
                 plainCheck.app(),
                 store.toString(),

@@ -57,7 +57,7 @@ class OverloadReportsTest {
 
         assertThat(events).map(Event::text).singleElement().asString().contains("purge");
         assertThat(isAlerting()).isTrue();
-        assertThat(listApps()).map(AppAtWork::slowedBy).containsExactly("may be blocked on the primary");
+        assertThat(listApps()).map(AppAtWork::slowedBy).containsExactly("may be blocked on the primary, or has ended");
 
         sampleSessions(2, 10);
         assertThat(isAlerting()).isFalse();

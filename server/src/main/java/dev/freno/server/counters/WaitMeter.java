@@ -88,7 +88,10 @@ public final class WaitMeter {
         listeners.add(listener);
     }
 
-    /** Sets the stores whose primary is overloaded. Their silent apps stay listed, because those may be blocked. */
+    /**
+     * Sets the stores whose primary is overloaded. An app that stops sending checks to such a store remains in the list of
+     * apps at work, because its chunk may be waiting for a lock.
+     */
     synchronized void setOverloadedStores(Set<StoreKey> stores) {
         overloadedStores = stores;
     }

@@ -67,7 +67,10 @@ public final class EventText {
                 + (apps.size() > MAX_NAMED_APPS ? Integer.toString(apps.size()) : describeApps(apps));
     }
 
-    /** Names all apps, or only counts them if they are many. A part of the names would blame those apps alone. */
+    /**
+     * Returns the names of all apps, or a phrase such as "12 apps" if they are too many. The list is never shortened, because
+     * an operator would then suspect the named apps, and overlook the others.
+     */
     public static String describeApps(Collection<String> apps) {
         return apps.size() > MAX_NAMED_APPS
                 ? apps.size() + " apps"

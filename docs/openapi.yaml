@@ -47,6 +47,7 @@ paths:
       - $ref: '#/components/parameters/wait'
       - $ref: '#/components/parameters/worker'
       - $ref: '#/components/parameters/done'
+      - $ref: '#/components/parameters/self-paced'
       - $ref: '#/components/parameters/load'
     get:
       tags: [Checks]
@@ -69,6 +70,7 @@ paths:
       - $ref: '#/components/parameters/wait'
       - $ref: '#/components/parameters/worker'
       - $ref: '#/components/parameters/done'
+      - $ref: '#/components/parameters/self-paced'
       - $ref: '#/components/parameters/load'
     get:
       tags: [Checks]
@@ -839,6 +841,7 @@ components:
       in: query
       description: If this parameter is present, the turn of `worker` ends, and no new turn is asked for. Ignore the answer
       schema: {type: string}
+    self-paced: {name: self-paced, in: query, description: 'If present, the job of `worker` pauses for the application by itself', schema: {type: string}}
     load:
       name: load
       in: query

@@ -378,7 +378,8 @@ final class RowRun {
             assertion.run();
             processes.assertAllRun();
         } catch (AssertionError failure) {
-            System.out.println("FAILED: " + step + "\n" + processes.describeLogs() + "--- explain\n" + explainJob());
+            System.out.println("FAILED: " + step + "\n" + failure.getMessage() + "\n" + processes.describeLogs()
+                    + "--- explain\n" + explainJob());
             throw new AssertionError(property + " is violated by " + step + "\n" + failure.getMessage(), failure);
         }
         System.out.printf(Locale.ROOT, "%5.1f s  %s%n", (System.nanoTime() - startNanos) / 1e9, step);

@@ -203,8 +203,9 @@ final class Service {
                 .orElse(Double.NaN);
     }
 
+    /** Returns the output of {@code freno status} as one line, because the command wraps its sentences. */
     String runStatus() {
-        return processes.runFreno("status", "--server", url()).output();
+        return processes.runFreno("status", "--server", url()).output().replaceAll("\\s+", " ");
     }
 
     Processes.Result runConfigCheck() {

@@ -498,6 +498,18 @@ class TurnChecksTest {
     }
 
     @Test
+    void workersThatTheLagPacesKeepTheCountsOfSessionsFrequent() {
+        serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));
+        store.recordReading(HOST, 0, new MetricReading.Value(0.6 * THRESHOLD, now.nanos(), true, null), now);
+        store.setSessionCount(new SessionCount.Counted(HOST, 0, now.nanos()));
+        store.takeDemandForSessionCounts();
+
+        assertPlain(askForTurn(ARCHIVER, "w1"), CheckReason.OK);
+
+        assertThat(store.takeDemandForSessionCounts()).isTrue();
+    }
+
+    @Test
     void foresightStillHoldsWorkersWhoseTurnsFollowOnlyACapacity() {
         var lag = new MetricSpec("lag", THRESHOLD, Duration.ofMinutes(5).toNanos(), MetricUnitKind.AGE, true);
         var turns = new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4);

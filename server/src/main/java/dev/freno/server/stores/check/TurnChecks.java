@@ -128,9 +128,11 @@ public final class TurnChecks implements AutoCloseable {
                 .thenCompose(verdict -> {
                     CheckRequest check = checker.resolveStoreAfterReload(request);
                     LiveStore store = checker.findStore(check);
-                    if (store == null
-                            || !TurnQueue.mayLeadToTurn(verdict)
-                            || checker.isPacedByLoad(check, store, verdict, checker.now())) {
+                    if (store == null || !TurnQueue.mayLeadToTurn(verdict)) {
+                        return CompletableFuture.completedStage(new TurnAnswer.Plain(verdict));
+                    }
+                    if (checker.isPacedByLoad(check, store, verdict, checker.now())) {
+                        checker.recordPlainCheck(check, verdict); // keeps the counts of sessions frequent
                         return CompletableFuture.completedStage(new TurnAnswer.Plain(verdict));
                     }
                     checker.probeFrequently(store, checker.now());

@@ -87,7 +87,8 @@ public enum SessionCounter {
         @Override
         public int countWaiting(RowQuery query) throws SQLException {
             return countSessions(query, row -> row.isBinlogDump() || row.isInSleepFunction() || row.waitsForLock())
-                    + readStatus(query, "Innodb_row_lock_current_waits");
+                    + readStatus(query, "Innodb_row_lock_current_waits")
+                    + ReplicationThreads.count(readStatus(query, "Slaves_running"), sql -> readCount(query, sql));
         }
 
         @Override
@@ -122,7 +123,11 @@ public enum SessionCounter {
         }
 
         private static int readStatus(RowQuery query, String variable) throws SQLException {
-            String value = query.readValue("SHOW GLOBAL STATUS LIKE '" + variable + "'");
+            return readCount(query, "SHOW GLOBAL STATUS LIKE '" + variable + "'");
+        }
+
+        private static int readCount(RowQuery query, String sql) throws SQLException {
+            String value = query.readValue(sql);
             // Innodb_row_lock_current_waits is not updated atomically, and can wrap around below 0.
             return value.matches("\\d{1,6}") ? Integer.parseInt(value) : 0;
         }
@@ -151,7 +156,7 @@ public enum SessionCounter {
      */
     public abstract int countActiveOfApplication(RowQuery query) throws SQLException;
 
-    /** Returns how many of the application's active sessions do no work, as far as the account can see. Costs more than counting them all. */
+    /** Returns how many of the application's active sessions do no work for it, as far as the account can see. Costs more than counting them all. */
     public abstract int countWaiting(RowQuery query) throws SQLException;
 
     /**

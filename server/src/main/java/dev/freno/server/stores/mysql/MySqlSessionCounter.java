@@ -4,6 +4,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ProcessListRow;
+import dev.freno.server.net.ReplicationThreads;
 import dev.freno.server.stores.probe.ProbeResult.ActiveSessions;
 import dev.freno.server.stores.probe.ProbeResult.CpuQuery;
 import dev.freno.server.stores.probe.ProbeResult.SessionResult;
@@ -159,17 +160,10 @@ final class MySqlSessionCounter {
         if (!threads.matches("\\d{1,9}")) {
             return new UncountedSessions("the answer is not a number");
         }
-        int replicationThreads = countReplicationThreads(parseCount(status.getOrDefault("slaves_running", "")));
+        int channels = parseCount(status.getOrDefault("slaves_running", ""));
+        int replicationThreads = ReplicationThreads.count(channels, this::queryCount);
         return new ActiveSessions(
                 Math.max(0, Integer.parseInt(threads) - countPermanentThreads() - replicationThreads), true);
-    }
-
-    /**
-     * MariaDB's {@code Threads_running} includes an I/O thread and an SQL thread for each running channel, and their common
-     * pool of appliers, even if all of them are idle. MySQL's does not, and MySQL has no {@code Slaves_running}.
-     */
-    private int countReplicationThreads(int channels) throws SQLException {
-        return channels == 0 ? 0 : 2 * channels + queryCount("select @@global.slave_parallel_threads");
     }
 
     /** {@code Threads_running} includes the session that reads it, and the event scheduler. */

@@ -30,7 +30,7 @@ final class ConcurrencyLimit {
     /** Each decision without harm divides the next rest by this number. */
     private static final double REST_DIVISOR = 1.25;
 
-    /** The number of counts (two seconds) after which their mean changes the limit, even if the result is close. */
+    /** After this many counts, which take two seconds, the limit changes even if their mean is near the tolerated sessions. */
     private static final int SUFFICIENT_COUNTS = 40;
 
     private final UsualSessions usual;

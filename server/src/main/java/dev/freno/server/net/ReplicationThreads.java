@@ -3,7 +3,7 @@ package dev.freno.server.net;
 import java.sql.SQLException;
 
 /**
- * Counts the threads with which a server replicates from another one, as far as {@code Threads_running} includes them.
+ * Counts the replication threads that are part of the status variable {@code Threads_running}.
  * MariaDB includes an I/O thread and an SQL thread for each running channel, and their common pool of appliers, even if all
  * of them are idle. MySQL includes none, and has no {@code Slaves_running}.
  */

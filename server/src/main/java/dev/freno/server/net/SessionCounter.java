@@ -156,7 +156,11 @@ public enum SessionCounter {
      */
     public abstract int countActiveOfApplication(RowQuery query) throws SQLException;
 
-    /** Returns how many of the application's active sessions do no work for it, as far as the account can see. Costs more than counting them all. */
+    /**
+     * Returns how many of the sessions in {@link #countActiveOfApplication} sleep, wait for a lock, are idle in a
+     * transaction, or replicate, as far as the account can see. A MariaDB applier that waits for a lock counts twice. These
+     * queries cost more than the count of all active sessions.
+     */
     public abstract int countWaiting(RowQuery query) throws SQLException;
 
     /**

@@ -185,6 +185,8 @@ class ReplayIT {
             stoppedNanos = null;
             isOver.set(true);
             job.join();
+            // Until the standby has replayed the job's WAL, it can also cancel the session that restores the setting.
+            lab.awaitCaughtUp(lab.standby(0), lab.primary());
             lab.standby(0).alterSystemSetting("max_standby_streaming_delay", "-1");
         }
         assertThat(refusals).containsExactly("null");

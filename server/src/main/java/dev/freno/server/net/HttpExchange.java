@@ -7,6 +7,7 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.RequestOptions;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,8 +70,13 @@ public final class HttpExchange {
 
     /** Sends the HTTP request. Call this method once. */
     public void start(HttpClient client, RequestOptions options) {
+        start(() -> client.request(options));
+    }
+
+    /** Sends the HTTP request over the connection that {@code connect} opens. */
+    void start(Supplier<Future<HttpClientRequest>> connect) {
         try {
-            client.request(options).onComplete(this::onConnected, this::onFailure);
+            connect.get().onComplete(this::onConnected, this::onFailure);
         } catch (IllegalStateException closed) {
             onFailure(closed);
         }

@@ -10,20 +10,23 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP client with a deadline for the whole response and a limit on its size. Each request uses a new connection, so
  * a reloading proxy or a hanging server cannot affect later requests. Redirects are not followed. HTTPS uses the JVM's
- * default CAs, and verifies host names.
+ * default CAs, and verifies host names. {@link HttpConnector} chooses among the IP addresses of a host name.
  *
  * <p>Thread-safe; the futures complete on an event loop.
  */
@@ -37,11 +40,13 @@ public final class HttpFetcher implements AutoCloseable {
      */
     static final int MAX_BYTES_UNDER_WAY = 32 << 20;
 
+    private static final int FIRST_SERVER_ERROR = 500;
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
 
     private final Vertx vertx;
     private final HttpClient client;
+    private final HttpConnector connector;
     private final ByteBudget budget = new ByteBudget(MAX_BYTES_UNDER_WAY);
 
     public record FetchedResponse(int status, Buffer body) {}
@@ -51,12 +56,17 @@ public final class HttpFetcher implements AutoCloseable {
     }
 
     public HttpFetcher(Vertx vertx, HttpClientOptions tls) {
+        this(vertx, tls, HttpConnector::resolveAll);
+    }
+
+    HttpFetcher(Vertx vertx, HttpClientOptions tls, Function<String, List<InetAddress>> resolver) {
         this.vertx = vertx;
         this.client = vertx.httpClientBuilder()
                 .with(new HttpClientOptions(tls).setKeepAlive(false))
                 .with(new PoolOptions().setHttp1MaxSize(MAX_PER_SERVER))
                 .withConnectHandler(HttpFetcher::suppressConnectionErrorLog)
                 .build();
+        this.connector = new HttpConnector(vertx, client, resolver);
     }
 
     /** Keeps Vert.x from logging connection errors, which already reach the caller through the failed request. */
@@ -147,11 +157,14 @@ public final class HttpFetcher implements AutoCloseable {
         HttpExchange exchange = new HttpExchange(body, maxBytes, budget, new HttpExchange.Listener() {});
         long millis = Math.max(1, deadline.toMillis());
         long timer = vertx.setTimer(millis, id -> exchange.cancel("no complete answer within " + millis + " ms"));
-        exchange.start(client, options);
+        exchange.start(() -> connector.connect(options, deadline, exchange.responseFuture()));
         return exchange.responseFuture()
                 .andThen((done, failure) -> {
                     vertx.cancelTimer(timer);
                     exchange.releaseBuffer();
+                    if (failure != null || done.head().statusCode() >= FIRST_SERVER_ERROR) {
+                        connector.forgetAddress(options);
+                    }
                 })
                 .map(answer -> new FetchedResponse(answer.head().statusCode(), answer.body()));
     }

@@ -6,10 +6,9 @@ import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.net.FetchException;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.net.JsonFields;
+import dev.freno.server.net.ListeningAddress;
 import dev.freno.server.net.UntrustedJson;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -198,22 +197,13 @@ final class PatroniDiscovery implements HostDiscoverySource {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (InstanceKey host : hosts) {
                 threads.execute(() -> {
-                    if (acceptsConnections(host)) {
+                    if (ListeningAddress.exists(host.host(), host.port(), CONNECT_LIMIT)) {
                         reachable.add(host);
                     }
                 });
             }
         }
         return reachable;
-    }
-
-    private static boolean acceptsConnections(InstanceKey host) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(host.host(), host.port()), (int) CONNECT_LIMIT.toMillis());
-            return true;
-        } catch (IOException unreachable) {
-            return false;
-        }
     }
 
     /** Parses the response of Patroni's {@code GET /cluster}, using {@code port} for members that report no port. */

@@ -3,6 +3,7 @@ package dev.freno.server.sources;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.net.FetchException;
+import dev.freno.server.net.ListeningAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet.Field;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Deadline;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -40,7 +42,8 @@ final class VtctldGrpcClient {
     static void readTablets(
             InstanceKey vtctld, HostDiscoverySettings.Vitess settings, Duration deadline, VitessTabletCollector tablets)
             throws FetchException {
-        InetSocketAddress address = new InetSocketAddress(vtctld.host(), vtctld.port());
+        Deadline end = Deadline.after(deadline.toNanos(), TimeUnit.NANOSECONDS);
+        InetSocketAddress address = ListeningAddress.resolve(vtctld.host(), vtctld.port(), deadline.dividedBy(2));
         if (address.isUnresolved()) {
             throw new FetchException("vtctld at " + vtctld + ": there is no host of this name");
         }
@@ -51,10 +54,7 @@ final class VtctldGrpcClient {
                 .build();
         try {
             UnknownFieldSet answer = ClientCalls.blockingUnaryCall(
-                    channel,
-                    GET_TABLETS,
-                    CallOptions.DEFAULT.withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS),
-                    buildRequest(settings));
+                    channel, GET_TABLETS, CallOptions.DEFAULT.withDeadline(end), buildRequest(settings));
             readTablets(answer, tablets);
         } catch (StatusRuntimeException failed) {
             throw new FetchException("vtctld at " + vtctld + ": " + describeFailure(failed.getStatus()));

@@ -45,6 +45,7 @@ public final class NodeClient {
     private final @Nullable String authorization;
     private final Consumer<HttpsURLConnection> tlsConfigurer;
     private final String addressOrigin;
+    private final NodeConnector connector = new NodeConnector();
     private int currentIndex;
 
     /**
@@ -254,20 +255,19 @@ public final class NodeClient {
     }
 
     private HttpURLConnection connect(String baseUrl, String method, String target, Duration limit) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create(baseUrl + target).toURL().openConnection();
-        connection.setRequestMethod(method);
-        // Do not follow HTTP redirects, because the credentials must not be sent to another host.
-        connection.setInstanceFollowRedirects(false);
-        connection.setConnectTimeout((int) Math.min(CONNECT_TIMEOUT.toMillis(), limit.toMillis()));
-        connection.setReadTimeout((int) limit.toMillis());
-        if (connection instanceof HttpsURLConnection secured) {
-            tlsConfigurer.accept(secured);
-        }
-        if (authorization != null) {
-            connection.setRequestProperty("Authorization", authorization);
-        }
-        return connection;
+        int connectMillis = (int) Math.min(CONNECT_TIMEOUT.toMillis(), limit.toMillis());
+        return connector.connect(URI.create(baseUrl + target), connectMillis, connection -> {
+            connection.setRequestMethod(method);
+            // Do not follow HTTP redirects, because the credentials must not be sent to another host.
+            connection.setInstanceFollowRedirects(false);
+            connection.setReadTimeout((int) limit.toMillis());
+            if (connection instanceof HttpsURLConnection secured) {
+                tlsConfigurer.accept(secured);
+            }
+            if (authorization != null) {
+                connection.setRequestProperty("Authorization", authorization);
+            }
+        });
     }
 
     private static InputStream openResponseBody(HttpURLConnection connection) throws IOException {

@@ -1,5 +1,6 @@
 package dev.freno.cli.node;
 
+import dev.freno.server.net.ListeningAddress;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
@@ -25,6 +26,7 @@ final class SystemdWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(SystemdWatchdog.class);
     private static final byte[] REQUEST = "HEAD /lb-check HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
             .getBytes(StandardCharsets.US_ASCII);
+    private static final Duration FIND_NODE_LIMIT = Duration.ofSeconds(2);
 
     private final byte[] systemd;
     private final InetSocketAddress node;
@@ -48,8 +50,9 @@ final class SystemdWatchdog {
             return Optional.empty();
         }
         Epoll.ensureAvailability(); // the JDK has no Unix datagram sockets, so Netty's are used
-        // A connection to the wildcard address also reaches this machine.
-        InetSocketAddress node = new InetSocketAddress(host, port);
+        // A connection to the wildcard address also reaches this machine. If the host name has several addresses, the
+        // node listens on only one of them.
+        InetSocketAddress node = ListeningAddress.resolve(host, port, FIND_NODE_LIMIT);
         String limit = environment.getOrDefault("WATCHDOG_USEC", "");
         Duration interval = limit.isEmpty() ? null : Duration.ofNanos(Long.parseLong(limit) * 1000 / 4);
         return Optional.of(

@@ -3,6 +3,9 @@ package dev.freno.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.freno.lab.DeadAddress;
+import dev.freno.lab.FreePorts;
+import dev.freno.lab.HostsFileJvm;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.Socket;
@@ -54,6 +57,29 @@ class SystemdWatchdogTest {
             watchdog.interrupt();
         } finally {
             systemd.close();
+        }
+    }
+
+    /** Regression: systemd restarted a healthy node that listened on the second address of its host name. */
+    @Test
+    @Tag("slow")
+    void watchdogFindsTheNodeAtAnyAddressOfItsName() throws Exception {
+        HostsFileJvm.run(directory, "127.0.0.9 node.test\n127.0.0.1 node.test\n", getClass(), "watchNodeByName");
+    }
+
+    static void watchNodeByName(Path directory) throws Exception {
+        Epoll.ensureAvailability();
+        Path address = directory.resolve("notify");
+        Socket systemd = Socket.newSocketDomainDgram();
+        systemd.bind(new DomainSocketAddress(address.toFile()));
+        int port = FreePorts.allocate();
+        try (var _ = DeadAddress.refusing("127.0.0.9", port);
+                ServerSocket node = new ServerSocket(port, 0, InetAddress.ofLiteral("127.0.0.1"))) {
+            node.setSoTimeout(10);
+            Map<String, String> environment = Map.of("NOTIFY_SOCKET", address.toString(), "WATCHDOG_USEC", "400000");
+            assertThat(SystemdWatchdog.start(environment, "node.test", port)).isPresent();
+            assertThat(awaitNotification(systemd, node, true)).isEqualTo("READY=1");
+            assertThat(awaitNotification(systemd, node, true)).isEqualTo("WATCHDOG=1");
         }
     }
 

@@ -21,6 +21,8 @@ record FrenoService(Freno client, String address, String app, String store) {
 
     /** Creates the client, which logs in with {@code FRENO_TOKEN} if that is set, and adds the job's id to the default app. */
     static FrenoService connect(String urlsWithCommas, String app, String store, String jobId) {
+        // Lets the client keep the Host header when it connects to the second IP address of a host name.
+        System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host");
         String token = System.getenv().getOrDefault("FRENO_TOKEN", "").strip();
         String[] urls = urlsWithCommas.strip().split("\\s*,\\s*(?=https?://)", -1);
         String address =

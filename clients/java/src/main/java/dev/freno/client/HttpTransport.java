@@ -4,22 +4,14 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.ref.WeakReference;
-import java.net.InetAddress;
-import java.net.URI;
-import java.net.UnknownHostException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Sends checks over HTTP to the nodes of a freno group. A check goes to the node that responded last, and is retried
@@ -32,17 +24,10 @@ final class HttpTransport implements CheckTransport {
 
     private static final int OK = 200;
 
-    /** Runs DNS lookups, which can block for longer than a check's timeout. Idle threads end after a minute. */
-    private static final Executor DNS_EXECUTOR = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "freno-dns");
-        thread.setDaemon(true);
-        return thread;
-    });
-
     private final ClientSettings settings;
     private final ThrottleListeners listeners;
     private final OutageCircuitBreaker outage;
-    private volatile HttpClient http;
+    private volatile NodeHttpClient http;
     private volatile int first;
 
     /** The number of consecutive checks to which no freno node responded. */
@@ -52,22 +37,16 @@ final class HttpTransport implements CheckTransport {
      * The number of failed requests to each freno server. If a server's host name has several IP addresses, each
      * failure makes the client try the next address.
      */
-    private final AtomicIntegerArray failures;
+    private final List<AtomicInteger> failures;
 
     HttpTransport(ClientSettings settings) {
         this.settings = settings;
         this.listeners = new ThrottleListeners(settings.listeners());
-        this.http = newHttpClient(settings);
-        this.failures = new AtomicIntegerArray(settings.servers().size());
+        this.http = new NodeHttpClient(settings);
+        this.failures = Stream.generate(AtomicInteger::new)
+                .limit(settings.servers().size())
+                .toList();
         this.outage = new OutageCircuitBreaker(settings.timeout().multipliedBy(2));
-    }
-
-    private static HttpClient newHttpClient(ClientSettings settings) {
-        // Use HTTP/1.1, because an HTTP/2 upgrade adds headers for the server to process and saves no connections.
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(settings.timeout().dividedBy(2).plusMillis(1));
-        return (settings.tls() == null ? builder : builder.sslContext(settings.tls())).build();
     }
 
     /**
@@ -78,7 +57,7 @@ final class HttpTransport implements CheckTransport {
     private void recreateStuckHttpClient(int missing) {
         if (missing >= 4 && Integer.bitCount(missing) == 1) {
             try {
-                http = newHttpClient(settings);
+                http = new NodeHttpClient(settings);
             } catch (UncheckedIOException | OutOfMemoryError e) {
                 LOG.log(Level.WARNING, "no new HTTP client", e);
             }
@@ -165,38 +144,7 @@ final class HttpTransport implements CheckTransport {
     }
 
     CompletableFuture<HttpResponse<String>> sendRequest(int server, CheckRequest checkRequest, Duration wait) {
-        URI name = settings.servers().get(server);
-        if (failures.get(server) == 0 || !name.getScheme().equals("http")) {
-            return sendRequest(checkRequest.toUri(name, wait));
-        }
-        CompletableFuture<HttpResponse<String>> answer = new CompletableFuture<>();
-        DNS_EXECUTOR.execute(() -> {
-            CompletableFuture<HttpResponse<String>> exchange =
-                    sendRequest(checkRequest.toUri(resolveServerUri(server), wait));
-            var unused = answer.whenComplete((received, failure) -> exchange.cancel(true));
-            var ignored = exchange.whenComplete((received, failure) -> {
-                if (failure == null) {
-                    answer.complete(received);
-                } else {
-                    answer.completeExceptionally(failure);
-                }
-            });
-        });
-        return answer;
-    }
-
-    private CompletableFuture<HttpResponse<String>> sendRequest(URI uri) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri).header("User-Agent", UserAgent.TEXT);
-        String login = settings.login();
-        if (login != null) {
-            request.header("Authorization", login);
-        }
-        try {
-            return http.sendAsync(request.build(), response -> new SizeLimitedBodySubscriber());
-        } catch (RejectedExecutionException stopped) {
-            // Report a stopped HTTP client as a failed future, as newer JDKs do.
-            return CompletableFuture.failedFuture(stopped);
-        }
+        return http.send(settings.servers().get(server), failures.get(server), checkRequest, wait);
     }
 
     /** Aborts the request after the time limit. The JDK's own timeout covers only the headers, not the body. */
@@ -207,7 +155,7 @@ final class HttpTransport implements CheckTransport {
     }
 
     int failureCount(int server) {
-        return failures.get(server);
+        return failures.get(server).get();
     }
 
     /**
@@ -216,33 +164,7 @@ final class HttpTransport implements CheckTransport {
      * @param countWhenSent the {@link #failureCount} before the request, so that concurrent requests count once
      */
     void recordFailure(int server, int countWhenSent) {
-        failures.compareAndSet(server, countWhenSent, countWhenSent + 1);
-    }
-
-    /**
-     * Resolves the URL to use for a server after a failure, blocking on DNS. Not used for https, where the certificate
-     * requires the host name.
-     */
-    private URI resolveServerUri(int server) {
-        URI name = settings.servers().get(server);
-        try {
-            return resolveServerUri(name, InetAddress.getAllByName(name.getHost()), failures.get(server));
-        } catch (UnknownHostException e) {
-            return name;
-        }
-    }
-
-    /**
-     * Rotates through the IP addresses of a host name, one per failure, because the JDK's HTTP client only connects to
-     * the first address. For the first address, the URL keeps the host name.
-     */
-    static URI resolveServerUri(URI name, InetAddress[] addresses, int failures) {
-        int index = Math.floorMod(failures, addresses.length);
-        String host = addresses[index].getHostAddress();
-        return index == 0
-                ? name
-                : URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host)
-                        + (name.getPort() < 0 ? "" : ":" + name.getPort()) + name.getRawPath());
+        failures.get(server).compareAndSet(countWhenSent, countWhenSent + 1);
     }
 
     /** Returns whether any node responds to {@code /lb-check}. The result does not affect the outage state. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ServersTest {
@@ -15,20 +14,17 @@ class ServersTest {
      * listened on another address.
      */
     @Test
-    void eachFailureMovesToTheNextIpAddressOfTheHostName() throws UnknownHostException {
+    void eachIpAddressOfTheHostNameGetsAUrl() throws UnknownHostException {
         URI name = URI.create("http://localhost:9777/freno");
         InetAddress[] addresses = {
             InetAddress.getByName("127.0.0.1"), InetAddress.getByName("::1"), InetAddress.getByName("127.0.0.2")
         };
 
-        assertThat(IntStream.range(0, 5)
-                        .mapToObj(failures -> HttpTransport.resolveServerUri(name, addresses, failures)))
+        assertThat(NodeHttpClient.urlsOf(name, addresses))
                 .extracting(URI::toString)
                 .containsExactly(
                         "http://localhost:9777/freno",
                         "http://[0:0:0:0:0:0:0:1]:9777/freno",
-                        "http://127.0.0.2:9777/freno",
-                        "http://localhost:9777/freno",
-                        "http://[0:0:0:0:0:0:0:1]:9777/freno");
+                        "http://127.0.0.2:9777/freno");
     }
 }

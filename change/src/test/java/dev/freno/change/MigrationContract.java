@@ -79,7 +79,8 @@ interface MigrationContract {
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> ConcurrentWritesFixture.runToEnd(job))
-                .withMessageContaining("without a copy");
+                .withMessageContainingAll("foreign key", "items", "without a copy")
+                .withMessageNotContaining("--allow-triggers");
 
         assertThat(database().countRows("items")).isEqualTo(900);
     }

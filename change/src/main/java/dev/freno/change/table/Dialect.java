@@ -137,8 +137,8 @@ public interface Dialect {
     }
 
     /**
-     * Returns the number of rows that the session has deleted from all tables, including by triggers (MySQL's
-     * {@code Handler_delete}); 0 if the server has no such counter.
+     * Returns the number of rows that the session has deleted from all tables, including by triggers, and since
+     * MySQL 9.6 by cascades ({@code Handler_delete}); 0 if the server has no such counter.
      */
     default long rowsDeletedBySession(Connection connection) throws SQLException {
         return 0;

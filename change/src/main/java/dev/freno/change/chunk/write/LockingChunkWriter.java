@@ -188,9 +188,7 @@ public final class LockingChunkWriter implements ChunkWriter {
                     .collect(Collectors.joining(" AND "));
             String select = dialect.locking().findChildRowSql(plan.key().table(), key.child(), join, parents.sql());
             if (!Sql.queryString(connection, select, parents.values().toArray()).isEmpty()) {
-                throw new JobStoppedException("rolled back, because the foreign key " + key.name()
-                        + " would delete rows of " + key.child().replace("`", "")
-                        + " without a copy. Move those rows first, and run the same command again");
+                throw MoveWriter.uncopiedChildrenException(key);
             }
         }
     }

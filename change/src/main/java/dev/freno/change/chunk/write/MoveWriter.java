@@ -1,7 +1,10 @@
 package dev.freno.change.chunk.write;
 
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.ForeignKey;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.FiredTriggers;
+import dev.freno.change.plan.JobKind;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.syntax.SqlStatement;
@@ -65,9 +68,31 @@ public final class MoveWriter {
                         > rows
                                 * dialect.handlerDeletesPerRow(
                                         connection, plan.key().table())) {
+            requireNoNewCascade(connection);
             throw new JobStoppedException("rolled back: a trigger deletes further rows when one of " + table
                     + " is moved, and these would have no copy. " + FiredTriggers.WAY_OUT);
         }
         return ChunkWriter.Result.of(rows, List.of(copied.withRowCount(rows), deleted), result.nanos());
+    }
+
+    /**
+     * Fails if the table has gained a cascading foreign key since the job was planned. Since MySQL 9.6, the session's count
+     * of deleted rows includes the rows of a cascade, so a count that is too high need not come from a trigger.
+     */
+    private void requireNoNewCascade(Connection connection) throws SQLException {
+        List<ForeignKey> checked =
+                plan.kind() instanceof JobKind.Move move ? move.foreignKeys().cascades() : List.of();
+        for (ForeignKey key :
+                Catalog.of(connection, dialect).foreignKeysTo(plan.key().table())) {
+            if (key.onDelete() == ForeignKey.ReferentialAction.CASCADE && !checked.contains(key)) {
+                throw uncopiedChildrenException(key);
+            }
+        }
+    }
+
+    static JobStoppedException uncopiedChildrenException(ForeignKey key) {
+        return new JobStoppedException("rolled back, because the foreign key " + key.name() + " would delete rows of "
+                + key.child().replace("`", "")
+                + " without a copy. Move those rows first, and run the same command again");
     }
 }

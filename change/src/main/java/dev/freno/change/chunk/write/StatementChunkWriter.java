@@ -69,10 +69,7 @@ public final class StatementChunkWriter implements ChunkWriter {
     private void requireNoUncopiedChildren(Connection connection, ChunkRows rows) throws SQLException {
         for (JobKind.ChildRowsQuery children : findChildRowsQueries()) {
             if (execute(connection, children.query(), rows) > 0) {
-                throw new JobStoppedException("rolled back, because the foreign key "
-                        + children.key().name()
-                        + " would delete rows of " + children.key().child().replace("`", "")
-                        + " without a copy. Move those rows first, and run the same command again");
+                throw MoveWriter.uncopiedChildrenException(children.key());
             }
         }
     }

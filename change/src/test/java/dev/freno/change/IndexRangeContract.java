@@ -16,10 +16,11 @@ interface IndexRangeContract {
 
     private void createEvents() throws SQLException {
         boolean isPostgres = database().isPostgres();
+        String hash = isPostgres ? "MD5(CONCAT(a.n, '-', b.n))" : "LEFT(SHA2(CONCAT(a.n, '-', b.n), 256), 32)";
         database()
                 .executeSql(
                         "CREATE TABLE events (id CHAR(32) PRIMARY KEY, created INT, tries INT)",
-                        "INSERT INTO events SELECT MD5(CONCAT(a.n, '-', b.n)), 1000 * (a.n - 1) + b.n, b.n % 100"
+                        "INSERT INTO events SELECT " + hash + ", 1000 * (a.n - 1) + b.n, b.n % 100"
                                 + " FROM numbers a, numbers b WHERE a.n <= 10 ORDER BY 2",
                         "CREATE INDEX events_created ON events (created)",
                         isPostgres ? "ANALYZE events" : "ANALYZE TABLE events");

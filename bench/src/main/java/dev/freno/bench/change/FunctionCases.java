@@ -86,13 +86,13 @@ final class FunctionCases {
         return new ScenarioRun(database, scenario, run -> runAndVerify(run, scenario, functionCase.place(), hash));
     }
 
-    private static String buildStatement(FunctionCase functionCase, String hash) {
+    private String buildStatement(FunctionCase functionCase, String hash) {
         Shape shape = functionCase.calls().getFirst().shape();
         String value = shape == Shape.SCALAR || shape == Shape.SCALAR_WITH_STATE
                 ? hash
                 : "(select max(v) from (select distinct " + hash + " as v from samples) hashes)";
         return switch (functionCase.place()) {
-            case CONDITION -> "delete from samples where md5(concat(id, " + value + ")) < '8'";
+            case CONDITION -> "delete from samples where " + catalog.hashSql(List.of("id", value)) + " < '8'";
             case NEW_VALUE -> "update samples set v = " + value + ", n = n + 1, a = a + 1 where id > 1";
             case COPY -> "insert into results select " + hash + " from samples";
             case GROUPED_COPY -> "insert into results select " + hash + " from samples group by g";

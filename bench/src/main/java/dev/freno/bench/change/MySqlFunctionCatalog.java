@@ -155,7 +155,7 @@ final class MySqlFunctionCatalog implements FunctionCatalog {
     public String hashSql(List<String> calls) {
         // Hash each value first, because values with different collations cannot be concatenated.
         return calls.stream()
-                .map(call -> "md5(" + call + ")")
-                .collect(Collectors.joining(", ", "md5(concat_ws(',', ", "))"));
+                .map(call -> "sha2(" + call + ", 256)")
+                .collect(Collectors.joining(", ", "left(sha2(concat_ws(',', ", "), 256), 32)"));
     }
 }

@@ -7,7 +7,7 @@ enum InsertTable {
     /** A row takes about 1 kB of binary log or WAL. */
     WIDE("wide_rows", "repeat('x', 950)"),
     /** A row is small, but expensive for a MySQL or MariaDB replica, which has ten further indexes. */
-    INDEXED("indexed_rows", "md5(rand())");
+    INDEXED("indexed_rows", "left(sha2(rand(), 256), 32)");
 
     static final int MAX_ROWS_OF_CHUNK = 400;
 

@@ -57,6 +57,11 @@ final class PostgresTestbed extends Testbed {
     }
 
     @Override
+    String hashSql(String text) {
+        return "md5(" + text + ")";
+    }
+
+    @Override
     String numberSeriesSql(int count) {
         return "generate_series(0, " + (count - 1) + ") n";
     }

@@ -37,6 +37,11 @@ public abstract sealed class Testbed implements AutoCloseable permits BinlogTest
     /** Returns an SQL table expression whose column {@code n} holds the numbers from 0 to {@code count - 1}. */
     abstract String numberSeriesSql(int count);
 
+    /** Returns an SQL expression for 32 hexadecimal digits that depend on a text. MySQL 9.6 has no {@code MD5()}. */
+    String hashSql(String text) {
+        return "left(sha2(" + text + ", 256), 32)";
+    }
+
     /** Returns a query that keeps its session active for this long. */
     abstract String sleepSql(double seconds);
 
@@ -115,7 +120,7 @@ public abstract sealed class Testbed implements AutoCloseable permits BinlogTest
     void createUpdatedTables() throws SQLException {
         executeOnPrimary(
                 "create table items (id int primary key, a bigint not null, b char(32) not null)",
-                "insert into items select n, mod(n * 2654435761, 4294967296), md5(concat(n)) from "
+                "insert into items select n, mod(n * 2654435761, 4294967296), " + hashSql("concat(n)") + " from "
                         + numberSeriesSql(replica().isPresent() ? 50_000 : 800_000),
                 "create index items_a on items (a)");
         if (replica().isEmpty()) {

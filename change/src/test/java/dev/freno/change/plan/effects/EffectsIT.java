@@ -274,7 +274,7 @@ class EffectsIT extends EffectsContract {
                 }
             }
         }
-        assertThat(confirmed).hasSizeGreaterThan(120).contains("concat", "now", "md5");
+        assertThat(confirmed).hasSizeGreaterThan(120).contains("concat", "now", "crc32");
         assertThat(catalog.routines(List.of(new Catalog.Name("", "load_file"))))
                 .extracting(Routine::behavior)
                 .containsExactly(Behavior.UNKNOWN);

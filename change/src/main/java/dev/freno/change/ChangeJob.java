@@ -108,7 +108,7 @@ public final class ChangeJob implements AutoCloseable {
                 phase = transition.next();
                 result = transition.result();
             }
-            if (result instanceof StepResult.ChunkDone) {
+            if (result instanceof StepResult.ChunkDone || result instanceof StepResult.RowsRead) {
                 sessions.onChunkCommitted();
             }
             return result;

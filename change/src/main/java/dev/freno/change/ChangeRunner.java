@@ -139,6 +139,9 @@ public final class ChangeRunner implements AutoCloseable {
             }
             isJobRunning = !done.isLast();
             keptRows = done.isLast() ? done.kept() : 0;
+        } else if (step instanceof StepResult.RowsRead read) {
+            retries.recordSuccess();
+            lastChunkTime = read.time();
         } else if (step instanceof StepResult.HousekeepingDone) {
             retries.recordSuccess();
         }

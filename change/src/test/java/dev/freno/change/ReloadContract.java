@@ -11,6 +11,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -149,12 +151,101 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
                 "CREATE TABLE flags (id INT, flag INT, due DATE, owner VARCHAR(9), PRIMARY KEY (due, owner, id))",
                 LOAD.replace("n, 0", "n, 0, '2020-01-01', 'O''Neil'"));
         runOneChunk(createJob(SET_FLAG));
-        executeSql("UPDATE flags SET flag = 7 WHERE flag = 1");
+        executeSql("UPDATE flags SET flag = 7 WHERE id < 100", CLEAR_FLAGS);
         rewriteFlags();
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> runToEnd(createJob(SET_FLAG)))
                 .withMessageContaining("is above ('2020-01-01', 'O''Neil', 100)");
+    }
+
+    /** Stops a job after 100 rows. The application then overwrites their flags, and the table gets new storage. */
+    private void stopAndLoseAllChanges(ChangeTask task) throws SQLException {
+        runOneChunk(createJob(task));
+        executeSql("UPDATE flags SET flag = 7 WHERE flag = 1");
+        rewriteFlags();
+    }
+
+    private ChangeTask setFlagWith(String form) {
+        String join = isPostgres()
+                ? "UPDATE flags f SET flag = 1 FROM numbers WHERE n = f.id AND"
+                : "UPDATE flags f JOIN numbers ON n = f.id SET f.flag = 1 WHERE";
+        return switch (form) {
+            case "join" -> new ChangeTask.Statements("flags", List.of(join + " f.flag = 0 AND f.{chunk}"));
+            case "key list" ->
+                new ChangeTask.Update("flags", "flag = 1", "flag = (SELECT m FROM (SELECT MIN(flag) m FROM flags) f)");
+            case "listed keys" ->
+                new ChangeTask.Update(
+                        "flags",
+                        "flag = 1",
+                        IntStream.rangeClosed(1, 2_000)
+                                .mapToObj(String::valueOf)
+                                .collect(Collectors.joining(",", "flag = 0 AND id IN (", ")")));
+            default -> SET_FLAG;
+        };
+    }
+
+    /** Regression: the job was refused, although the application had only worked off the rows that the job had flagged. */
+    @ParameterizedTest
+    @ValueSource(strings = {"range", "listed keys", "key list", "join"})
+    void updateThatHasLostItsChangesContinuesOnlyIfItSkipsNoMatchingRow(String form) throws SQLException {
+        createFlags(false);
+        ChangeTask task = setFlagWith(form);
+        stopAndLoseAllChanges(task);
+
+        executeSql("UPDATE flags SET flag = 0 WHERE id = 100");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("cannot resume");
+
+        executeSql("UPDATE flags SET flag = 7 WHERE id = 100");
+        runToEnd(createJob(task));
+        assertThat(countRows("flags WHERE flag = 7")).isEqualTo(100);
+        assertThat(countRows("flags WHERE flag = 1")).isEqualTo(200);
+    }
+
+    @Test
+    void updateWithAKeyListIsRefusedIfAnUnlistedRowMatchesAfterItsChangesAreLost() throws SQLException {
+        createFlags(false);
+        ChangeTask task = setFlagWith("key list");
+        stopAndLoseAllChanges(task);
+        executeSql("INSERT INTO flags VALUES (301, 0)");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(task)))
+                .withMessageContaining("cannot resume");
+    }
+
+    @Test
+    void rowsBeforeTheCheckpointAreReadInStepsThatHoldNoLockAndSurviveALostConnection() throws SQLException {
+        createFlags(false);
+        stopAndLoseAllChanges(SET_FLAG);
+        executeSql("INSERT INTO flags SELECT -n, 7 FROM numbers WHERE n <= 500");
+        ChangeJob job = createJob(SET_FLAG);
+        job.runNextStep();
+
+        for (int chunk = 0; chunk < 6; chunk++) {
+            assertThat(job.runNextStep()).isInstanceOf(StepResult.RowsRead.class);
+            if (chunk == 1) {
+                executeSql("ALTER TABLE flags ADD note INT");
+                job.close();
+            }
+        }
+
+        assertThat(job.runNextStep()).isInstanceOf(StepResult.ChunkDone.class);
+    }
+
+    /** Regression: the job was refused after a confirmed TRUNCATE, although all new rows were ahead of its checkpoint. */
+    @Test
+    void incrementContinuesAfterALoadWithHigherKeys() throws SQLException {
+        createFlags(false);
+        ChangeTask increment = new ChangeTask.Update("flags", "flag = flag + 1", "true");
+        runOneChunk(createJob(increment));
+        executeSql("TRUNCATE flags", LOAD + " AND n > 100");
+
+        runToEnd(createJob(increment));
+
+        assertOnlyRowsAfterTheCheckpointHaveFlags();
     }
 
     @Test

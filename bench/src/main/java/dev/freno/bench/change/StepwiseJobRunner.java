@@ -149,6 +149,7 @@ final class StepwiseJobRunner implements AutoCloseable {
                             hasWorked = true;
                             yield done.isLast() ? onJobFinished(done.tables()) : "chunk";
                         }
+                        case StepResult.RowsRead _ -> "verified the checkpoint";
                         case StepResult.HousekeepingDone _, StepResult.Failed _ -> "housekeeping";
                     });
         }

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The checkpoint holds a sample of changed rows, and a resumed job checks whether those rows still have the job's
  * changes. For an update or a copy, lost changes prove nothing: the application may have cleared the flag that the job
  * had set, or purged the rows. So the {@link TableStorage} decides. The job continues if the storage is the same, and
- * may start again after a confirmed {@code TRUNCATE}. If the storage is otherwise new, or unknown, the job is refused.
+ * may start again after a confirmed {@code TRUNCATE}. If the storage is otherwise new, or unknown, the job is refused,
+ * unless resuming would skip no matching row.
  *
  * <p>Most deletes need no sample of rows to notice a reload, because they also return to the rows before the
  * checkpoint. freno does not notice a reload in these cases, and then treats the new rows as rows that were added

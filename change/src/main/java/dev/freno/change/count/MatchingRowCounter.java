@@ -96,7 +96,7 @@ public final class MatchingRowCounter {
      * Returns a query with {@code {chunk}} that counts the rows of a copy, or of an update with a join. Null for other
      * jobs, such as an upsert, for which MySQL reports an updated row as two.
      */
-    private static @Nullable SqlTemplate toCountQuery(ChangePlan plan) {
+    public static @Nullable SqlTemplate toCountQuery(ChangePlan plan) {
         if (plan.statements().size() > 1) {
             return null;
         }

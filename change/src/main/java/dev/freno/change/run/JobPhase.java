@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  *                            ▲
  *                        Replanning ◄─ Recovering ◄─► the phase in which a step has failed
  * </pre>
+ *
+ * <p>If the table may have been reloaded while the job was stopped, {@link Verifying} comes before {@link Starting}.
  */
 public sealed interface JobPhase permits Preparing, Opening, JobPhase.Prepared {
     /** Does this phase's next piece of work, which commits at most one transaction of the job's rows. */
@@ -29,7 +31,7 @@ public sealed interface JobPhase permits Preparing, Opening, JobPhase.Prepared {
     }
 
     /** A phase after the first step, in which the job has its plan and the store for its checkpoint. */
-    sealed interface Prepared extends JobPhase permits Starting, Started, Recovering, Replanning {
+    sealed interface Prepared extends JobPhase permits Verifying, Starting, Started, Recovering, Replanning {
         PreparedJob job();
 
         /** Returns the job's latest checkpoint; null for a new job that has not found its start position. */

@@ -20,7 +20,9 @@ public record Opening(PlannedJob planned) implements JobPhase {
     public Transition advance(JobContext context) throws SQLException {
         context.connectBeforeStart();
         ResumePoint resumed = ResumePoint.read(context, openCheckpointStore(context));
-        return new Transition(new Starting(resumed.job(), resumed.checkpoint(), null), describe(context, resumed));
+        Verifying verification = resumed.verification();
+        JobPhase next = verification != null ? verification : new Starting(resumed.job(), resumed.checkpoint(), null);
+        return new Transition(next, describe(context, resumed));
     }
 
     private PreparedJob openCheckpointStore(JobContext context) throws SQLException {

@@ -50,7 +50,8 @@ public record Recovering(Prepared interrupted, boolean isPlanOutdated) implement
         }
         context.earlierJobs().confirm(context.transactions(), reconnects);
         Prepared next = job.store().isDurable() ? resumeFromTable(context, job) : resumeFromMemory(context, job);
-        return Transition.to(isPlanOutdated ? new Replanning(next) : next);
+        // Replanning would skip the verification. The first chunk after it finds again that the plan is outdated.
+        return Transition.to(isPlanOutdated && !(next instanceof Verifying) ? new Replanning(next) : next);
     }
 
     private Prepared resumeFromTable(JobContext context, PreparedJob job) throws SQLException {
@@ -67,7 +68,17 @@ public record Recovering(Prepared interrupted, boolean isPlanOutdated) implement
             }
         }
         ResumePoint resumed = ResumePoint.read(context, job);
-        return startAt(resumed.job(), resumed.checkpoint());
+        Verifying verification = resumed.verification();
+        return verification == null ? startAt(resumed.job(), resumed.checkpoint()) : keepSearchProgress(verification);
+    }
+
+    /** A search that began anew after each lock timeout or migration might never end. */
+    private Verifying keepSearchProgress(Verifying fresh) {
+        return interrupted instanceof Verifying earlier
+                        && earlier.checkpoint().equals(fresh.checkpoint())
+                        && earlier.job().serverIdentity().equals(fresh.job().serverIdentity())
+                ? earlier
+                : fresh;
     }
 
     private Prepared resumeFromMemory(JobContext context, PreparedJob job) {

@@ -42,9 +42,15 @@ final class ResumeCheck {
      *
      * @param checkpoint the checkpoint to resume, which may be that of a finished job; null to start a new job
      * @param warning explains that the table may have been reloaded; usually empty
+     * @param refusalIfRowsAreMissed the error to report if a {@link MissedRowSearch} finds a row; empty if the job needs no
+     *     such search
      */
-    record Outcome(@Nullable Checkpoint checkpoint, String warning) {
+    record Outcome(@Nullable Checkpoint checkpoint, String warning, String refusalIfRowsAreMissed) {
         static final Outcome NEW_JOB = new Outcome(null, "");
+
+        Outcome(@Nullable Checkpoint checkpoint, String warning) {
+            this(checkpoint, warning, "");
+        }
     }
 
     /** What suggests that the table was reloaded, with the words for the user. */
@@ -94,7 +100,7 @@ final class ResumeCheck {
             if (mayDiscardCheckpoint(connection, dialect, plan, checkpoint)) {
                 return startAgain(saved, problem, notices);
             }
-            throw cannotResume(plan, saved, problem);
+            throw new JobStoppedException(describeRefusal(plan, saved, problem));
         }
         ReloadEvidence reload = detector == null || hasProvablyChangedNothing(connection, dialect, plan, checkpoint)
                 ? ReloadEvidence.NONE
@@ -108,15 +114,26 @@ final class ResumeCheck {
                         ? Outcome.NEW_JOB
                         : new Outcome(checkpoint, "");
             case POSSIBLY_RELOADED -> new Outcome(checkpoint, describePossibleReload(plan, reload.description()));
-            case RELOADED -> {
-                if (!plan.repeatSafety().givesSameResult()) {
-                    throw cannotResume(plan, saved, reload.description());
-                }
-                yield startAgain(saved, reload.description(), notices);
-            }
+            case RELOADED ->
+                plan.repeatSafety().givesSameResult()
+                        ? startAgain(saved, reload.description(), notices)
+                        : resumeUnlessRowsAreMissed(connection, plan, saved, checkpoint, reload.description());
             // Resuming would skip the first rows of a new load, and starting again would overwrite newer values.
-            case UNCLEAR -> throw cannotResume(plan, saved, reload.description());
+            case UNCLEAR -> resumeUnlessRowsAreMissed(connection, plan, saved, checkpoint, reload.description());
         };
+    }
+
+    private static Outcome resumeUnlessRowsAreMissed(
+            Connection connection, ChangePlan plan, SavedCheckpoint saved, Checkpoint checkpoint, String problem)
+            throws SQLException {
+        if (!wouldSkipRows(connection, plan, checkpoint)) {
+            return new Outcome(checkpoint, "");
+        }
+        String refusal = describeRefusal(plan, saved, problem);
+        if (!MissedRowSearch.isPossible(plan, checkpoint)) {
+            throw new JobStoppedException(refusal);
+        }
+        return new Outcome(checkpoint, "", refusal);
     }
 
     /**
@@ -161,7 +178,7 @@ final class ResumeCheck {
                 + " give the job another name with --name" + describeRestartPrecaution(plan) + ".";
     }
 
-    private static JobStoppedException cannotResume(ChangePlan plan, SavedCheckpoint saved, String problem) {
+    private static String describeRefusal(ChangePlan plan, SavedCheckpoint saved, String problem) {
         Checkpoint checkpoint = saved.checkpoint();
         String at = checkpoint.position().doneTo();
         String rest = at == null
@@ -170,9 +187,9 @@ final class ResumeCheck {
                 ? ""
                 : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
                         + ") is above (" + formatKey(plan, saved, RowKey.decode(at)) + ")";
-        return new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
+        return "the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
                 + ". Nothing was changed now. To start at the first row, give the job another name with --name"
-                + describeRestartPrecaution(plan) + rest);
+                + describeRestartPrecaution(plan) + rest;
     }
 
     /** The column types are only known if the plan still has the checkpoint's key. */
@@ -251,9 +268,6 @@ final class ResumeCheck {
                             + ", which seems to have been emptied and loaded again");
         }
         Finding finding = detector.examineSample(connection, checkpoint.sample());
-        if (finding == Finding.UNCLEAR && !wouldSkipRows(connection, plan, checkpoint)) {
-            return ReloadEvidence.NONE;
-        }
         String changedRows = "rows that it had processed in " + table + " have other values now, or are gone";
         String description =
                 switch (finding) {

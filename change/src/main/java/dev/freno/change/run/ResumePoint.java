@@ -14,8 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param checkpoint the checkpoint to resume; null for a new job
  * @param savedAt when that checkpoint was written, for messages
  * @param warning explains that the table may have been reloaded; usually empty
+ * @param refusalIfRowsAreMissed see {@link ResumeCheck.Outcome}
  */
-record ResumePoint(PreparedJob job, @Nullable Checkpoint checkpoint, String savedAt, String warning) {
+record ResumePoint(
+        PreparedJob job,
+        @Nullable Checkpoint checkpoint,
+        String savedAt,
+        String warning,
+        String refusalIfRowsAreMissed) {
     static ResumePoint read(JobContext context, PreparedJob prepared) throws SQLException {
         TransactionRunner transactions = context.transactions();
         PreparedJob job = hasSwitchedToKeyList(transactions, prepared) ? prepared.withKeyList(context) : prepared;
@@ -30,8 +36,20 @@ record ResumePoint(PreparedJob job, @Nullable Checkpoint checkpoint, String save
                     saved,
                     context.options().typedNanos(),
                     context.notices());
-            return new ResumePoint(job, outcome.checkpoint(), saved == null ? "" : saved.savedAt(), outcome.warning());
+            return new ResumePoint(
+                    job,
+                    outcome.checkpoint(),
+                    saved == null ? "" : saved.savedAt(),
+                    outcome.warning(),
+                    outcome.refusalIfRowsAreMissed());
         });
+    }
+
+    /** Returns the phase that must precede {@link Starting}; null if the job can start at once. */
+    @Nullable Verifying verification() {
+        return checkpoint == null || refusalIfRowsAreMissed.isEmpty()
+                ? null
+                : new Verifying(job, checkpoint, refusalIfRowsAreMissed, null);
     }
 
     private static boolean hasSwitchedToKeyList(TransactionRunner transactions, PreparedJob job) throws SQLException {

@@ -77,6 +77,13 @@ public sealed interface StepResult {
     record HousekeepingDone() implements StepResult {}
 
     /**
+     * The step has read one chunk to verify that resuming misses no row. The caller pauses as it does after a changed chunk.
+     *
+     * @param time the duration of this step
+     */
+    record RowsRead(Duration time) implements StepResult {}
+
+    /**
      * The job's progress after a chunk, or after finding its start position. All counts include earlier runs.
      *
      * @param chunks the number of completed chunks

@@ -55,25 +55,30 @@ final class JobPacer {
         if (load != null && step instanceof StepResult.JobReady) {
             job.observeChunks(load::sampleBeforeCommit);
         }
-        if (!(step instanceof StepResult.ChunkDone chunk)) {
-            return;
+        if (step instanceof StepResult.ChunkDone chunk) {
+            planPause(job, chunk.time(), chunk.isLast(), nowNanos);
+        } else if (step instanceof StepResult.RowsRead read) {
+            planPause(job, read.time(), false, nowNanos);
         }
+    }
+
+    private void planPause(ChangeJob job, Duration chunkTime, boolean isLast, long nowNanos) {
         chunkEndNanos = nowNanos;
         cause = Cause.MAX_RATE;
         pause = rateLimit == null ? Duration.ZERO : rateLimit.remainingPause(nowNanos);
         sampledJob = null;
-        if (chunk.isLast()) {
+        if (isLast) {
             if (load != null) {
                 load.onJobEnded();
             }
             return;
         }
-        extendPause(gentlePauseAfter(chunk.time(), timing), Cause.GENTLE);
+        extendPause(gentlePauseAfter(chunkTime, timing), Cause.GENTLE);
         // A job that --max-rate keeps below the lowest speed needs no samples.
-        boolean isSlowEnough = chunk.time().toNanos() <= SpeedController.MIN_SPEED * pause.toNanos();
+        boolean isSlowEnough = chunkTime.toNanos() <= SpeedController.MIN_SPEED * pause.toNanos();
         if (load != null && !isSlowEnough) {
             sampledJob = job;
-            extendPause(load.sampleAfterChunk(sampledJob, chunk.time()), Cause.LOAD);
+            extendPause(load.sampleAfterChunk(sampledJob, chunkTime), Cause.LOAD);
         }
     }
 

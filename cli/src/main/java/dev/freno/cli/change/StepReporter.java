@@ -67,7 +67,7 @@ final class StepReporter implements ChangeRunner.Listener, AutoCloseable {
             }
             case StepResult.MatchingRowsFound found -> onMatchingRowsFound(job, found);
             case StepResult.ChunkDone done -> onChunkDone(job, change, done);
-            case StepResult.HousekeepingDone _, StepResult.Failed _ -> {}
+            case StepResult.HousekeepingDone _, StepResult.RowsRead _, StepResult.Failed _ -> {}
         }
         leftovers.onStep(job, step);
     }

@@ -29,6 +29,7 @@ abstract class BusyDatabaseContract extends CheckpointContract
                 LockedRowsContract,
                 OpenTransactionContract,
                 MigrationContract,
+                PrintedValuesContract,
                 ChangeRunnerContract {
     @Override
     public ConcurrentWritesFixture database() {

@@ -555,7 +555,7 @@ abstract class ChangeRunContract {
             assertThat(job.awaitExit()).as(job.logs()).isZero();
             assertThat(job.out())
                     .containsSubsequence("  id = 1,", "  id = 51,", "  id = 99,")
-                    .containsSubsequence("a, id = 2\n", "a, id = 102\n", "a, id = 200\n");
+                    .containsSubsequence("'a', id = 2\n", "'a', id = 102\n", "'a', id = 200\n");
         }
     }
 

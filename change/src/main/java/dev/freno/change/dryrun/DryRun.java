@@ -239,7 +239,7 @@ public final class DryRun {
                 lockTimeout = failed;
                 return null;
             }
-            throw ErrorLocation.attachChunkKeys(failed, key, request.rows());
+            throw ErrorLocation.attachChunkKeys(failed, key, request.rows(), plan.literals());
         }
     }
 

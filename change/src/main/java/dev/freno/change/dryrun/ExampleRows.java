@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ExampleRows {
     private static final int ROWS = 3;
     private static final int LONGEST_ROW = 300;
+    private static final int LONGEST_VALUE = 200;
 
     /** If the last match is too far from the end of the table, a window of keys is searched at this many places. */
     private static final int WINDOWS = 16;
@@ -52,7 +54,7 @@ final class ExampleRows {
         this.key = plan.key().of(matching.alias());
     }
 
-    /** Returns a few rows that the job would change, each formatted as {@code column = value} pairs. */
+    /** Returns a few rows that the job would change, each formatted as {@code column = literal} pairs. */
     static List<String> read(TransactionRunner transactions, ChangePlan plan) throws SQLException {
         ChangeWithWhereClause matching = plan.matching();
         return matching == null ? List.of() : new ExampleRows(transactions, plan, matching).read();
@@ -160,15 +162,23 @@ final class ExampleRows {
         return rows;
     }
 
-    private static String format(ResultSet row) throws SQLException {
-        StringBuilder text = new StringBuilder();
+    /** Shortens a wide row, but always shows its whole key, with which the user finds the row. */
+    private String format(ResultSet row) throws SQLException {
+        List<String> keyNames = plan.key().columnNames().stream()
+                .map(plan.statements().get(0)::unquoteIdentifier)
+                .toList();
+        StringJoiner text = new StringJoiner(", ");
+        boolean omitsColumns = false;
         for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
-            text.append(i == 1 ? "" : ", ")
-                    .append(row.getMetaData().getColumnLabel(i))
-                    .append(" = ")
-                    .append(row.getString(i));
+            String name = row.getMetaData().getColumnLabel(i);
+            boolean isKey = key.isUnique() && keyNames.stream().anyMatch(name::equalsIgnoreCase);
+            if (isKey || text.length() < LONGEST_ROW) {
+                text.add(name + " = " + plan.literals().format(row, i, isKey ? Integer.MAX_VALUE : LONGEST_VALUE));
+            } else {
+                omitsColumns = true;
+            }
         }
-        return text.length() > LONGEST_ROW ? text.substring(0, LONGEST_ROW) + " …" : text.toString();
+        return text + (omitsColumns ? ", …" : "");
     }
 
     private static BigInteger toNumber(RowKey integerKey) {

@@ -6,6 +6,7 @@ import dev.freno.change.catalog.TableId;
 import dev.freno.change.plan.effects.Names;
 import dev.freno.change.plan.effects.SqlCode;
 import dev.freno.change.plan.effects.WriteFinder;
+import dev.freno.change.syntax.SqlLiterals;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.table.Dialect;
 import dev.freno.change.table.TableKey;
@@ -187,6 +188,11 @@ public record ChangePlan(
         return columns.stream()
                 .filter(column -> mentioned.contains(Names.normalize(column)))
                 .toList();
+    }
+
+    /** Returns the formatter for the values that messages about this job contain. */
+    public SqlLiterals literals() {
+        return statements.get(0).syntax.literals();
     }
 
     /** Builds a {@code SELECT} for the keys of the rows that match a condition. */

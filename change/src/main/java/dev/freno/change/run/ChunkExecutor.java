@@ -47,6 +47,7 @@ public final class ChunkExecutor {
     private final SlowChunkNotices slowChunks;
     private final TouchedKeys touched;
     private final ChangePlan plan;
+    private final PositionFormatter positions;
     private final boolean omitsNewMatches;
 
     /** The network round-trip time of a chunk's statements, which does not depend on the size of the chunk. */
@@ -109,6 +110,7 @@ public final class ChunkExecutor {
         this.networkNanos = plan.statements().size()
                 * transactions.runReadOnly(TransactionPurpose.CHANGE, ChunkExecutor::measureRoundTripNanos);
         this.checkpoint = start.findFirstCheckpoint(transactions, job, chunker);
+        this.positions = PositionFormatter.of(transactions, plan, checkpoint);
         // Without a key, a delete or update ends with a search of the whole table.
         boolean examinesAllRows = plan.canRestartFromFirstRow()
                 || checkpoint.position().doneTo() == null
@@ -272,7 +274,7 @@ public final class ChunkExecutor {
 
         CommittedChunk committed = writer.run(request, (connection, result, withQueryRows) -> {
             if (result.tables().stream().anyMatch(count -> count.rows() > 0)) {
-                touched.include(plan.key(), rows, keysPassed(before, chunk.after()));
+                touched.include(plan, rows, keysPassed(before, chunk.after()));
             }
             List<RowKey> doubtful = result.unverifiedKeys();
             JobPosition position = (result.isComplete() ? chunk.after() : before.position())
@@ -364,15 +366,6 @@ public final class ChunkExecutor {
 
     /** Returns the key up to which all rows are processed, formatted for progress messages; empty if there is none. */
     public String lastKeyText() {
-        String at = checkpoint.position().doneTo();
-        return at == null ? "" : chunker.formatPosition(at);
-    }
-
-    /** Returns the key up to which an earlier run has processed all rows, for messages; empty if there is none. */
-    static String lastKeyText(Checkpoint earlierCheckpoint) {
-        String at = earlierCheckpoint.position().doneTo();
-        return at == null || earlierCheckpoint.position().finished() || earlierCheckpoint.list() != null
-                ? ""
-                : RowKey.decode(at).toString();
+        return positions.format(checkpoint.position());
     }
 }

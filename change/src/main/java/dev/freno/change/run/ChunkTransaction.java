@@ -130,7 +130,7 @@ final class ChunkTransaction {
                 throw new RepeatChunkException("another session may have added a child row", failed);
             }
             throw ErrorLocation.attachChunkKeys(
-                    TriggerConfirmation.addAdviceOnGroups(plan, failed), plan.key(), request.rows());
+                    TriggerConfirmation.addAdviceOnGroups(plan, failed), plan.key(), request.rows(), plan.literals());
         }
     }
 

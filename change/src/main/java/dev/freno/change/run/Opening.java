@@ -55,8 +55,12 @@ public record Opening(PlannedJob planned) implements JobPhase {
             return new StepResult.JobReady("", "", 0, 0, hasKeyList, false, tables, afterStop, movesRows, "");
         }
         JobPosition position = earlier.position();
+        String lastKey = position.finished()
+                ? ""
+                : PositionFormatter.of(context.transactions(), job.plan(), earlier)
+                        .format(position);
         return new StepResult.JobReady(
-                ChunkExecutor.lastKeyText(earlier),
+                lastKey,
                 resumed.savedAt(),
                 position.seen(),
                 position.changed(),

@@ -13,7 +13,6 @@ import dev.freno.change.chunk.find.KeyListChunker;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
-import dev.freno.change.syntax.SqlTokenizer;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.Dialect;
 import dev.freno.change.table.RowKey;
@@ -100,7 +99,7 @@ final class ResumeCheck {
             if (mayDiscardCheckpoint(connection, dialect, plan, checkpoint)) {
                 return startAgain(saved, problem, notices);
             }
-            throw new JobStoppedException(describeRefusal(plan, saved, problem));
+            throw new JobStoppedException(describeRefusal(connection, plan, saved, problem));
         }
         ReloadEvidence reload = detector == null || hasProvablyChangedNothing(connection, dialect, plan, checkpoint)
                 ? ReloadEvidence.NONE
@@ -129,7 +128,7 @@ final class ResumeCheck {
         if (!wouldSkipRows(connection, plan, checkpoint)) {
             return new Outcome(checkpoint, "");
         }
-        String refusal = describeRefusal(plan, saved, problem);
+        String refusal = describeRefusal(connection, plan, saved, problem);
         if (!MissedRowSearch.isPossible(plan, checkpoint)) {
             throw new JobStoppedException(refusal);
         }
@@ -178,29 +177,21 @@ final class ResumeCheck {
                 + " give the job another name with --name" + describeRestartPrecaution(plan) + ".";
     }
 
-    private static String describeRefusal(ChangePlan plan, SavedCheckpoint saved, String problem) {
+    private static String describeRefusal(Connection connection, ChangePlan plan, SavedCheckpoint saved, String problem)
+            throws SQLException {
         Checkpoint checkpoint = saved.checkpoint();
         String at = checkpoint.position().doneTo();
         String rest = at == null
                         || checkpoint.list() != null
                         || !checkpoint.postponed().isEmpty()
+                        || checkpoint.keyColumns().equals(TableKey.NO_KEY)
                 ? ""
                 : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
-                        + ") is above (" + formatKey(plan, saved, RowKey.decode(at)) + ")";
+                        + ") is above (" + PositionFormatter.formatSavedKey(connection, plan, saved, RowKey.decode(at))
+                        + ")";
         return "the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
                 + ". Nothing was changed now. To start at the first row, give the job another name with --name"
                 + describeRestartPrecaution(plan) + rest;
-    }
-
-    /** The column types are only known if the plan still has the checkpoint's key. */
-    private static String formatKey(ChangePlan plan, SavedCheckpoint saved, RowKey key) {
-        boolean hasSameKey = saved.table().equals(plan.key().table())
-                && saved.checkpoint().keyColumns().equals(keyColumns(plan));
-        if (!hasSameKey) {
-            return key.toString();
-        }
-        SqlTokenizer syntax = plan.statements().get(0).syntax;
-        return syntax.inlineParametersAsLiterals(plan.key().valueList(key));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.freno.change.run;
 
+import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
@@ -22,17 +23,18 @@ public final class TouchedKeys {
 
     private @Nullable BigInteger highest;
 
-    /** The bounds of any other key, which only the server can compare. The lower bound is exclusive. */
-    private @Nullable RowKey after;
+    /** The bounds of any other key as literals, because only the server can compare them. The lower bound is exclusive. */
+    private @Nullable String after;
 
-    private @Nullable RowKey upTo;
+    private @Nullable String upTo;
 
     /**
      * Includes a chunk that has changed rows.
      *
      * @param step the keys that the job passes with this chunk; null if the job does not follow the order of its key
      */
-    void include(TableKey key, ChunkRows rows, ChunkRows.@Nullable Range step) {
+    void include(ChangePlan plan, ChunkRows rows, ChunkRows.@Nullable Range step) {
+        TableKey key = plan.key();
         String names = String.join(", ", key.columnNames()).replace("`", "");
         String described = key.columnNames().size() == 1 ? names : "(" + names + ")";
         boolean isFirst = columns.isEmpty();
@@ -45,8 +47,9 @@ public final class TouchedKeys {
             List<RowKey> keys = listed.keys();
             keys.stream().map(TouchedKeys::toNumber).forEach(number -> widen(number, number));
         } else if (step != null) {
-            after = isFirst ? step.after() : after;
-            upTo = step.upTo();
+            RowKey before = step.after();
+            after = isFirst && before != null ? key.format(before, plan.literals()) : after;
+            upTo = key.format(step.upTo(), plan.literals());
         } else {
             isUnknown = true;
         }
@@ -74,12 +77,6 @@ public final class TouchedKeys {
         if (highest != null) {
             return columns + (lowest == null ? " up" : " from " + lowest) + " to " + highest;
         }
-        return upTo == null
-                ? ""
-                : columns + (after == null ? "" : " above " + format(after) + " and") + " up to " + format(upTo);
-    }
-
-    private static String format(RowKey key) {
-        return key.parts().size() == 1 ? key.toString() : "(" + key + ")";
+        return upTo == null ? "" : columns + (after == null ? "" : " above " + after + " and") + " up to " + upTo;
     }
 }

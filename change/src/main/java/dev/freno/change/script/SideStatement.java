@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,7 +35,7 @@ import java.util.stream.IntStream;
  */
 public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, List<SqlTemplate> settings) {
     private static final int MAX_ROWS = 20;
-    private static final int MAX_VALUE_LENGTH = 60;
+    private static final int MAX_VALUE_LENGTH = 80;
     private static final int MAX_LINE_LENGTH = 300;
 
     /** Functions that only report a size or the state of the server, although PostgreSQL declares them volatile. */
@@ -132,7 +133,7 @@ public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, 
         return qualified.toString();
     }
 
-    private static void executeAndLog(Connection connection, String text, Consumer<String> log) throws SQLException {
+    private void executeAndLog(Connection connection, String text, Consumer<String> log) throws SQLException {
         try (BoundStatement statement = BoundStatement.ofPlainText(connection, text)) {
             statement.setMaxRows(MAX_ROWS + 1);
             statement.setFetchSize(MAX_ROWS + 1);
@@ -147,12 +148,12 @@ public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, 
         }
     }
 
-    private static void logRows(BoundStatement statement, Consumer<String> log) throws SQLException {
+    private void logRows(BoundStatement statement, Consumer<String> log) throws SQLException {
         ResultSet rows = statement.getResultSet();
         ResultSetMetaData columns = rows.getMetaData();
         List<String> values = new ArrayList<>();
         for (int i = 1; i <= columns.getColumnCount(); i++) {
-            values.add(columns.getColumnLabel(i));
+            values.add(shorten(columns.getColumnLabel(i), MAX_VALUE_LENGTH));
         }
         log.accept(formatRow(values));
         int count = 0;
@@ -162,7 +163,7 @@ public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, 
                 return;
             }
             for (int i = 0; i < values.size(); i++) {
-                values.set(i, Objects.requireNonNullElse(rows.getString(i + 1), "NULL"));
+                values.set(i, sql.syntax.literals().format(rows, i + 1, MAX_VALUE_LENGTH));
             }
             log.accept(formatRow(values));
         }
@@ -171,13 +172,19 @@ public record SideStatement(SqlTemplate sql, boolean isQuery, String quotation, 
         }
     }
 
+    /** Omits the last columns of a wide row, so that no literal is cut. */
     private static String formatRow(List<String> values) {
-        String row =
-                values.stream().map(value -> shorten(value, MAX_VALUE_LENGTH)).collect(Collectors.joining(" | "));
-        return "  " + shorten(row, MAX_LINE_LENGTH);
+        StringJoiner row = new StringJoiner(" | ", "  ", "");
+        for (String value : values) {
+            if (row.length() > MAX_LINE_LENGTH) {
+                return row.add("…").toString();
+            }
+            row.add(value);
+        }
+        return row.toString();
     }
 
-    /** Also replaces control characters, so that a stored value cannot forge a line of the log. */
+    /** Also replaces control characters, so that a name or a warning cannot forge a line of the log. */
     private static String shorten(String text, int length) {
         return (text.length() > length ? text.substring(0, length) + "…" : text)
                 .replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ");

@@ -55,12 +55,14 @@ public final class Sql {
 
     /** A statement parameter: its value as text, and the JDBC type (see {@link Types}) with which it is bound. */
     public record Parameter(int sqlType, String text) {
-        public String toLiteral(boolean hasEscapes) {
-            return switch (sqlType) {
-                case Types.DECIMAL -> text;
-                case Types.VARBINARY -> "X'" + text + "'";
-                default -> "'" + (hasEscapes ? text.replace("\\", "\\\\") : text).replace("'", "''") + "'";
-            };
+        /** Whether a date has a zero month or day. MySQL rejects such a date as a string, even if a row contains it. */
+        public boolean isZeroDate() {
+            return text.contains("-00");
+        }
+
+        /** Returns a date in MySQL's numeric form, such as {@code 20200100}. */
+        public String dateAsNumber() {
+            return text.replaceAll("[^\\d.]", "");
         }
 
         void bind(PreparedStatement statement, int index) throws SQLException {
@@ -69,10 +71,8 @@ public final class Sql {
                 case Types.VARBINARY -> statement.setBytes(index, HEX.parseHex(text));
                 case Types.OTHER -> statement.setObject(index, text, Types.OTHER);
                 case Types.TIMESTAMP -> {
-                    if (text.contains("-00")) {
-                        // Bind a date with a zero month or day as a number. MySQL rejects such a date as a string, even
-                        // if a row contains that date.
-                        statement.setBigDecimal(index, new BigDecimal(text.replaceAll("[^\\d.]", "")));
+                    if (isZeroDate()) {
+                        statement.setBigDecimal(index, new BigDecimal(dateAsNumber()));
                     } else {
                         statement.setString(index, text);
                     }

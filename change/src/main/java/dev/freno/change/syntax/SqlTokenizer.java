@@ -462,17 +462,21 @@ public final class SqlTokenizer {
                 && readsHints == other.readsHints;
     }
 
+    /** Returns the formatter for values that follows this server's rules for strings. */
+    public SqlLiterals literals() {
+        return new SqlLiterals(isPostgres, hasEscapes);
+    }
+
     /** Returns a condition with its placeholders replaced by literals, for SQL that the user runs by hand. */
     public String inlineParametersAsLiterals(Sql.Condition condition) {
         String sql = condition.sql();
-        boolean hasEscapes = tokenize("'\\' -- '").get(0).text().length() > "'\\'".length();
         StringBuilder text = new StringBuilder();
         int at = 0;
         int next = 0;
         for (Token token : tokenize(sql)) {
             if (token.matches("?")) {
                 text.append(sql, at, token.start())
-                        .append(condition.values().get(next++).toLiteral(hasEscapes));
+                        .append(literals().format(condition.values().get(next++)));
                 at = token.end();
             }
         }

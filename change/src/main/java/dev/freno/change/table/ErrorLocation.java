@@ -1,6 +1,7 @@
 package dev.freno.change.table;
 
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.syntax.SqlLiterals;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,6 @@ import java.util.stream.Stream;
  */
 public final class ErrorLocation extends Exception {
     private static final long serialVersionUID = 1;
-    private static final int LONGEST_KEY = 100;
     private static final int LONGEST_QUOTATION = 40;
 
     private ErrorLocation(String place) {
@@ -21,22 +21,23 @@ public final class ErrorLocation extends Exception {
     }
 
     /** Attaches the keys of a chunk to an error, and returns that error. A table without a unique key has no such keys. */
-    public static SQLException attachChunkKeys(SQLException error, TableKey key, ChunkRows rows) {
+    public static SQLException attachChunkKeys(SQLException error, TableKey key, ChunkRows rows, SqlLiterals literals) {
         String names = String.join(", ", key.columnNames()).replace("`", "");
         String columns = key.columnNames().size() == 1 ? names : "(" + names + ")";
         String chunk = "in the chunk with ";
         if (rows instanceof ChunkRows.Range range) {
             RowKey after = range.after();
-            error.addSuppressed(new ErrorLocation(chunk + columns
-                    + (after == null ? "" : " above " + format(after) + " and") + " up to " + format(range.upTo())));
+            error.addSuppressed(new ErrorLocation(
+                    chunk + columns + (after == null ? "" : " above " + key.format(after, literals) + " and")
+                            + " up to " + key.format(range.upTo(), literals)));
         } else if (rows instanceof ChunkRows.ByKeys listed) {
             List<RowKey> keys = listed.keys();
-            String first = format(keys.get(0));
+            String first = key.format(keys.get(0), literals);
             error.addSuppressed(new ErrorLocation(
                     keys.size() == 1
                             ? chunk + columns + " = " + first
                             : chunk + keys.size() + " values of " + columns + ", of which the first is " + first
-                                    + " and the last is " + format(keys.get(keys.size() - 1))));
+                                    + " and the last is " + key.format(keys.get(keys.size() - 1), literals)));
         }
         return error;
     }
@@ -66,11 +67,5 @@ public final class ErrorLocation extends Exception {
                 .filter(ErrorLocation.class::isInstance)
                 .findFirst()
                 .map(Throwable::getMessage);
-    }
-
-    private static String format(RowKey key) {
-        String text = key.toString();
-        String shown = text.length() > LONGEST_KEY ? text.substring(0, LONGEST_KEY) + "…" : text;
-        return key.parts().size() == 1 ? shown : "(" + shown + ")";
     }
 }

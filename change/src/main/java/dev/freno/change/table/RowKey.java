@@ -35,10 +35,4 @@ public record RowKey(List<String> parts) {
     public static List<RowKey> decodeOneKeyPerLine(String text) {
         return text.lines().map(RowKey::decode).toList();
     }
-
-    /** Formats the key for messages, as its unescaped column values separated by commas. */
-    @Override
-    public String toString() {
-        return String.join(", ", parts);
-    }
 }

@@ -6,6 +6,7 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.Sql.Parameter;
+import dev.freno.change.syntax.SqlLiterals;
 import dev.freno.change.syntax.SqlTemplate;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +92,15 @@ public final class TableKey {
                     : new Condition(
                             repeated.comparisonSql(name, sign),
                             List.of(new Parameter(Types.DECIMAL, repeated.unixTime())));
+        }
+
+        /** Formats a value from {@link #readValue} as a literal. No literal can tell the two times of a repeated hour apart. */
+        String format(String value, SqlLiterals literals) {
+            RepeatedHour repeated = findRepeatedHour(value);
+            return repeated == null
+                    ? literals.format(new Parameter(isWholeNumber ? Types.DECIMAL : sqlType, value))
+                    : literals.format(new Parameter(sqlType, value.substring(0, value.indexOf(" ("))))
+                            + " /* Unix time " + repeated.unixTime() + " */";
         }
 
         /** Returns null unless a value is a MySQL {@code TIMESTAMP} whose local time occurs twice. */
@@ -193,15 +204,17 @@ public final class TableKey {
         return isUnique ? String.join(", ", columnNames()) : NO_KEY;
     }
 
-    /** Returns {@code ?, ?} with the values of a row's key, to be printed as literals such as {@code '2020-01-01', 7}. */
-    public Condition valueList(RowKey key) {
-        List<Parameter> values = new ArrayList<>();
-        for (int i = 0; i < columns.size(); i++) {
-            Column column = columns.get(i);
-            int sqlType = column.isWholeNumber() ? Types.DECIMAL : column.sqlType();
-            values.add(new Parameter(sqlType, key.parts().get(i)));
-        }
-        return new Condition(commaSeparatedColumns(columns, column -> "?"), values);
+    /** Formats a row's key for the user, as one SQL literal, or as a row such as {@code ('2020-01-01', 7)}. */
+    public String format(RowKey key, SqlLiterals literals) {
+        String values = formatValues(key, literals);
+        return columns.size() == 1 ? values : "(" + values + ")";
+    }
+
+    /** Like {@link #format}, but without parentheses. */
+    public String formatValues(RowKey key, SqlLiterals literals) {
+        return IntStream.range(0, columns.size())
+                .mapToObj(i -> columns.get(i).format(key.parts().get(i), literals))
+                .collect(Collectors.joining(", "));
     }
 
     /** Returns the table's key with the columns that a checkpoint recorded, or this key if that key was dropped. */

@@ -402,6 +402,7 @@ abstract class ScriptContract {
                 .containsSubsequence("  n", "  200", "  n", "  50")
                 .endsWith("  (only the first 20 rows are shown)");
         assertThat(log)
+                .anyMatch(line -> line.matches("  1 \\| E?'x\\\\nx.*'…"))
                 .hasSizeLessThan(30)
                 .allSatisfy(line -> assertThat(line).hasSizeLessThan(99).doesNotContain("\n"));
     }

@@ -53,7 +53,4 @@ public interface Chunker {
     default String strategyMessageForUser(JobPosition position) {
         return "";
     }
-
-    /** Formats a checkpoint position for progress messages; empty if the position would mean nothing to the user. */
-    String formatPosition(String place);
 }

@@ -181,9 +181,4 @@ public final class IndexChunker implements Chunker {
     public @Nullable ChunkRows remainingRows(JobPosition position) {
         return matching.deletesRows() ? null : KeysetChunker.remainingRange(position);
     }
-
-    @Override
-    public String formatPosition(String place) {
-        return RowKey.decode(place).toString();
-    }
 }

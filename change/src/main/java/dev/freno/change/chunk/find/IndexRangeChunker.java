@@ -69,9 +69,4 @@ final class IndexRangeChunker implements Chunker {
     public void discardCachedPosition() {
         alongIndex.discardCachedPosition();
     }
-
-    @Override
-    public String formatPosition(String place) {
-        return alongKey.formatPosition(place);
-    }
 }

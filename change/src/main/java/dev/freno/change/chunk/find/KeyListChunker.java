@@ -110,9 +110,4 @@ public final class KeyListChunker implements Chunker {
     public @Nullable Long matchingRowCount() {
         return rowsLeft;
     }
-
-    @Override
-    public String formatPosition(String place) {
-        return "";
-    }
 }

@@ -148,9 +148,4 @@ public final class KeysetChunker implements Chunker {
     public @Nullable ChunkRows remainingRows(JobPosition position) {
         return resumedAt == null ? remainingRange(position) : null;
     }
-
-    @Override
-    public String formatPosition(String place) {
-        return RowKey.decode(place).toString();
-    }
 }

@@ -136,9 +136,4 @@ final class KeylessCopyChunker implements Chunker {
             }
         }
     }
-
-    @Override
-    public String formatPosition(String place) {
-        return RowKey.decode(place).toString();
-    }
 }

@@ -4,7 +4,6 @@ import dev.freno.change.checkpoint.JobPosition;
 import dev.freno.change.chunk.find.Chunker;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
 import dev.freno.change.session.TransactionRunner;
-import dev.freno.change.table.RowKey;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -183,10 +182,5 @@ final class KeylessDeleteChunker implements Chunker {
         return failedSearches < MAX_FAILED_SEARCHES
                 ? after
                 : after.addChunkRowCounts(0, List.of(), rows.size()).asFinished();
-    }
-
-    @Override
-    public String formatPosition(String place) {
-        return RowKey.decode(place).toString();
     }
 }

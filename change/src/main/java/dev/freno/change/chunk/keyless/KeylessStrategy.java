@@ -1,5 +1,6 @@
 package dev.freno.change.chunk.keyless;
 
+import dev.freno.change.checkpoint.JobPosition;
 import dev.freno.change.chunk.find.Chunker;
 import dev.freno.change.chunk.write.ChunkWriter;
 import dev.freno.change.chunk.write.StatementChunkWriter;
@@ -16,6 +17,7 @@ import dev.freno.change.table.TableKey;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The chunker and the writer for a table without a unique key. Confined to a thread. */
 public record KeylessStrategy(Chunker chunker, ChunkWriter writer) {
@@ -24,6 +26,14 @@ public record KeylessStrategy(Chunker chunker, ChunkWriter writer) {
      * that index instead of scanning the whole table.
      */
     private static final int MIN_INDEX_SELECTIVITY = 4;
+
+    /** Returns the index columns that a position refers to; null if the job follows no index, or if that index is gone. */
+    public static @Nullable TableKey findScannedIndex(Connection connection, TableKey table, JobPosition position)
+            throws SQLException {
+        List<Index> indexes = IndexScan.usableIndexes(Index.readAll(connection, table.dialect(), table.table()));
+        IndexScan scan = IndexScan.decode(position.end(), table, indexes);
+        return scan == null ? null : scan.key();
+    }
 
     /** Chooses how to find and change the rows, using the table's indexes and the query plan of the condition. */
     public static KeylessStrategy of(TransactionRunner transactions, ChangePlan plan) throws SQLException {

@@ -34,6 +34,12 @@ public final class PrimaryGate {
     /** Counts stay frequent for this many seconds after several workers have run or waited at once. */
     private static final double SEVERAL_WORKERS_SECONDS = 1;
 
+    /** Workers still compete for this many seconds after several of them have met a full primary. */
+    private static final double COMPETITION_SECONDS = 1;
+
+    /** The same for more workers than the capacity. They alone can overload the primary, as after a pause between batches. */
+    private static final double CROWD_SECONDS = 10;
+
     private RoomGuess guess = new RoomGuess(null);
     private FollowerCounts followerCounts = new FollowerCounts();
     /** 0 if the store has no capacity. */
@@ -47,11 +53,13 @@ public final class PrimaryGate {
     /** How many sessions of the latest count may be those of turns. */
     private int countedChunks;
 
+    private int countedSessions;
     private double meanSessions;
     private double countedAt = Double.NEGATIVE_INFINITY;
     private double withinCapacityAt;
     private double requestedAt = Double.NEGATIVE_INFINITY;
     private double severalWorkersAt = Double.NEGATIVE_INFINITY;
+    private double competingUntil = Double.NEGATIVE_INFINITY;
     private HoldReason holdReason = HoldReason.NONE;
     private double heldAt = Double.NEGATIVE_INFINITY;
     private double restUntil = Double.NEGATIVE_INFINITY;
@@ -146,6 +154,7 @@ public final class PrimaryGate {
             withinCapacityAt = now;
         }
         countedAt = now;
+        countedSessions = sessions;
         expectedSessions = sessions;
         countedChunks = count.chunks();
         meanSessions += (sessions - meanSessions) * Math.min(1, elapsed / REPORTED_SECONDS);
@@ -167,6 +176,17 @@ public final class PrimaryGate {
         if (workers > 1) {
             severalWorkersAt = now;
         }
+        if (workers > 1 && capacity > 0 && countedSessions >= capacity && isCounted(now)) {
+            competingUntil = Math.max(competingUntil, now + (workers > capacity ? CROWD_SECONDS : COMPETITION_SECONDS));
+        }
+    }
+
+    /**
+     * Returns whether several workers have recently met a full primary. Without turns, all of them would start as soon as a
+     * count shows room, and overshoot the capacity.
+     */
+    public boolean hasCompetingWorkers(double now) {
+        return now < competingUntil;
     }
 
     /** Returns whether the primary might have to limit the turns, for which one count a second is too rare. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -131,22 +132,32 @@ class PrimarySessionSamplerTest {
                 .isCompletedWithValueMatching(answer -> answer.verdict().isAllowed());
     }
 
+    private CompletableFuture<TurnAnswer> askForTurn(int worker) {
+        Duration wait = Duration.ofSeconds(3);
+        var options = new CheckOptions(wait, "w" + worker, false);
+        return checks.answerCheck(PURGE, options, () -> 0, "client", freno.now + wait.toNanos(), _ -> {})
+                .toCompletableFuture();
+    }
+
     private void startTurns(int workers) {
         for (int worker = 0; worker < workers; worker++) {
-            Duration wait = Duration.ofSeconds(3);
-            var options = new CheckOptions(wait, "w" + worker, false);
-            var answer = checks.answerCheck(PURGE, options, () -> 0, "client", freno.now + wait.toNanos(), _ -> {})
-                    .toCompletableFuture();
+            var answer = askForTurn(worker);
             advance(20);
             assertThat(answer.getNow(null)).isInstanceOf(TurnAnswer.Granted.class);
         }
     }
 
-    /** Lets turns fill the capacity. The replica does not limit these turns. */
+    /** Lets turns fill the capacity. The replica does not limit these turns, which begin only after a full primary. */
     private void fillCapacityWithTurns() {
         setup.turns = new TurnSettings(TurnSettings.Mode.OFF, Set.of(), CAPACITY);
+        setSessions(primary, CAPACITY);
         start();
-        startTurns(CAPACITY);
+        var answers = IntStream.range(0, CAPACITY).mapToObj(this::askForTurn).toList();
+        setSessions(primary, 0);
+        while (!answers.getLast().isDone()) {
+            advance(10);
+        }
+        assertThat(answers).allMatch(answer -> answer.getNow(null) instanceof TurnAnswer.Granted);
         setSessions(primary, CAPACITY);
         advance(100);
     }

@@ -485,6 +485,68 @@ class TurnChecksTest {
         }
     }
 
+    private void countSessions(LiveStore counted, int sessions) {
+        counted.turns().recordActiveSessions(sessions, 0, 0, now.nanos());
+        int yielding = counted.turns().countYieldingSessions();
+        counted.setSessionCount(new SessionCount.Counted(HOST, sessions, yielding, now.nanos()));
+    }
+
+    /** Regression: each block cost two requests on an idle server, because clients reuse only a plain permission. */
+    @ParameterizedTest
+    @CsvSource({"OFF, false", "ON, true"})
+    void capacityGivesNoTurnsWhileThePrimaryHasRoom(TurnSettings.Mode mode, boolean isLagInWholeSeconds) {
+        serve(new TurnSettings(mode, Set.of(), 4));
+        store.recordReading(HOST, 0, new MetricReading.Value(0, now.nanos(), isLagInWholeSeconds, null), now);
+        countSessions(store, 3);
+
+        for (int worker = 0; worker < 8; worker++) {
+            assertPlain(askForTurn(ARCHIVER, "w" + worker), CheckReason.OK);
+        }
+    }
+
+    @Test
+    void capacityOfARequiredStoreGivesTurnsOnlyWhileItsPrimaryIsFull() {
+        var withCapacity = new TurnSettings(TurnSettings.Mode.ON, Set.of(), 4);
+        LiveStore required = newStore("other", new StoreSpec.CheckPolicy(List.of(), null, false, withCapacity));
+        var turns = new TurnSettings(TurnSettings.Mode.OFF, Set.of());
+        store = newStore("main1", new StoreSpec.CheckPolicy(List.of(required.key()), null, false, turns));
+        stores.replaceStores(List.of(store, required));
+
+        countSessions(required, 4);
+        assertGranted(askForTurn(ARCHIVER, "w1"));
+        countSessions(required, 3);
+        assertPlain(askForTurn(ARCHIVER, "w1"), CheckReason.OK);
+    }
+
+    /** Without turns, all workers would start whenever a count shows room. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "4, 1", "5, 10"})
+    void severalWorkersKeepTheirTurnsAfterTheyHaveMetAFullPrimary(int workers, int secondsWithTurns) {
+        serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));
+        countSessions(store, 4);
+        IntStream.range(0, workers).forEach(worker -> askForTurn(ARCHIVER, "w" + worker));
+
+        for (int second = 0; second < secondsWithTurns; second++) {
+            countSessions(store, 0);
+            advance(500);
+            assertGranted(askForTurn(ARCHIVER, "w0"));
+            advance(510);
+        }
+        countSessions(store, 0);
+
+        assertPlain(askForTurn(ARCHIVER, "w0"), CheckReason.OK);
+    }
+
+    @Test
+    void throttledAppTakesTurnsForACapacityAlthoughThePrimaryHasRoom() {
+        serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));
+        throttle(0.25);
+        advance(2000); // to the part of the throttle's period in which the app may write
+        countSessions(store, 0);
+
+        assertGranted(askForTurn(ARCHIVER, "w1"));
+    }
+
     @Test
     void lagNearTheThresholdOfAStoreWithoutTurnsPacesTheWorkersUnlessThePrimaryIsFull() {
         serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));

@@ -216,16 +216,29 @@ public final class Checker {
     }
 
     /**
-     * Returns whether a worker should write without a turn, because the lag is the limit, and not the capacity. The Java
-     * client slows down by the load only if it gets no turn, and turns for a capacity alone do not protect the replicas.
+     * Returns whether a worker gets a plain permission in a store that has turns only for a capacity. Such turns do not
+     * protect the replicas, and the Java client slows down by the load only if it gets no turn. A turn also costs two
+     * requests for each block, whereas clients reuse a plain permission. So a worker takes a turn only near the capacity,
+     * or under a throttle, whose ratio the reuse of a permission would distort.
      */
-    boolean isPacedByLoad(CheckRequest request, LiveStore store, CheckVerdict verdict, Moment now) {
-        return verdict instanceof CheckVerdict.MetricsVerdict measured
-                && measured.isAllowed()
-                && measured.slowsJobsDown()
-                && replicaProgress(store, now) == ReplicaProgress.Unmeasured.CAPACITY_ONLY
-                && storeAndRequiredStores(request).stream()
-                        .allMatch(each -> each.state().findCapacityRefusal(request.lowPriority(), now.nanos()) == null);
+    boolean mayWriteWithoutTurn(CheckRequest request, LiveStore store, CheckVerdict verdict, Moment now) {
+        if (!(verdict instanceof CheckVerdict.MetricsVerdict measured)
+                || !measured.isAllowed()
+                || replicaProgress(store, now) != ReplicaProgress.Unmeasured.CAPACITY_ONLY) {
+            return false;
+        }
+        if (measured.slowsJobsDown()) {
+            return havePrimariesRoom(request, request.lowPriority(), now);
+        }
+        return havePrimariesRoom(request, true, now)
+                && !store.turns().hasCompetingWorkers(now.nanos())
+                && !isThrottled(request);
+    }
+
+    /** @param countsTurns whether the sessions of turns count, too, as they do for a check of low priority */
+    private boolean havePrimariesRoom(CheckRequest request, boolean countsTurns, Moment now) {
+        return storeAndRequiredStores(request).stream()
+                .allMatch(each -> each.state().findCapacityRefusal(countsTurns, now.nanos()) == null);
     }
 
     /** Returns whether a throttle withholds the app's turns, at least for a part of the time. */

@@ -131,7 +131,7 @@ public final class TurnChecks implements AutoCloseable {
                     if (store == null || !TurnQueue.mayLeadToTurn(verdict)) {
                         return CompletableFuture.completedStage(new TurnAnswer.Plain(verdict));
                     }
-                    if (checker.isPacedByLoad(check, store, verdict, checker.now())) {
+                    if (checker.mayWriteWithoutTurn(check, store, verdict, checker.now())) {
                         checker.recordPlainCheck(check, verdict); // keeps the counts of sessions frequent
                         return CompletableFuture.completedStage(new TurnAnswer.Plain(verdict));
                     }

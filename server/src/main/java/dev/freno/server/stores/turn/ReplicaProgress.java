@@ -26,8 +26,8 @@ public sealed interface ReplicaProgress {
         NO_TURNS,
         /**
          * As for {@link #NO_TURNS}, but the store or a required store has a capacity. Plain checks would stop the workers
-         * while the primary is full, although its sessions may wait for a worker's lock. So the workers take turns, which
-         * only the capacity limits.
+         * while the primary is full, although its sessions may wait for a worker's lock. So near the capacity, the workers
+         * take turns, which only the capacity limits.
          */
         CAPACITY_ONLY,
         /** Only the primary limits the turns. */

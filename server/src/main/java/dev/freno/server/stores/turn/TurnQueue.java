@@ -396,6 +396,11 @@ public final class TurnQueue {
         return ledger.primary().needsFrequentCounts(toSeconds(nowNanos));
     }
 
+    /** Returns whether several workers have recently met a primary that was at its capacity. */
+    public synchronized boolean hasCompetingWorkers(long nowNanos) {
+        return ledger.primary().hasCompetingWorkers(toSeconds(nowNanos));
+    }
+
     /** Forgets all counts of sessions, because they were another server's. */
     public synchronized void resetPrimary(int capacity) {
         ledger.primary().forgetCounts();

@@ -559,6 +559,24 @@ class TurnChecksTest {
         assertThat(askForTurn(ARCHIVER, "w2")).isNotDone();
     }
 
+    /** Regression: freno change got a turn after each wait for the primary, and so skipped its pause for the lag. */
+    @ParameterizedTest
+    @ValueSource(doubles = {0, 0.6})
+    void workerThatHasWaitedForThePrimaryGetsNoTurnOnceThereIsRoom(double load) {
+        serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));
+        store.recordReading(HOST, 0, new MetricReading.Value(load * THRESHOLD, now.nanos(), true, null), now);
+        countSessions(store, 4);
+        assertGranted(askForTurn(ARCHIVER, "w1")); // the floor
+        advance(100);
+        var waiting = askForTurn(ARCHIVER, "w1");
+        assertThat(waiting).isNotDone();
+
+        countSessions(store, 0);
+        advance(10);
+
+        assertPlain(waiting, CheckReason.OK);
+    }
+
     @Test
     void workersThatTheLagPacesKeepTheCountsOfSessionsFrequent() {
         serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));

@@ -191,7 +191,7 @@ public final class TurnChecks implements AutoCloseable {
         if (isClosed) {
             // A 200 would release all waiting workers at once. This answer makes them ask another node.
             return new TurnQueue.StoreView(
-                    Unmeasured.NO_TURNS, _ -> new CheckVerdict.NoLeader(), _ -> false, now.nanos());
+                    Unmeasured.NO_TURNS, _ -> new CheckVerdict.NoLeader(), _ -> false, (_, _) -> false, now.nanos());
         }
         if (store != null) {
             checker.recordTurnsInFlight(store);
@@ -204,6 +204,7 @@ public final class TurnChecks implements AutoCloseable {
                         checker.now(),
                         drawAt(now)),
                 check -> store != null && checker.isRequiredPrimaryFull(check, store, now),
+                (check, verdict) -> store != null && checker.mayWriteWithoutTurn(check, store, verdict, now),
                 now.nanos());
     }
 

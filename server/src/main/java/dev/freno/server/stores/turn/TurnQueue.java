@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -86,11 +87,13 @@ public final class TurnQueue {
      *
      * @param gate decides a plain check, without blocking
      * @param isRequiredPrimaryFull whether the capacity of a store in {@code RequiredClusters} holds a check
+     * @param mayWriteWithoutTurn whether a worker with this check and verdict gets a plain permission instead of its turn
      */
     public record StoreView(
             ReplicaProgress progress,
             Function<CheckRequest, CheckVerdict> gate,
             Predicate<CheckRequest> isRequiredPrimaryFull,
+            BiPredicate<CheckRequest, CheckVerdict> mayWriteWithoutTurn,
             long nowNanos) {}
 
     /** A self-paced job has its own entry, so that other jobs with the same app name still yield to the application. */
@@ -240,7 +243,7 @@ public final class TurnQueue {
         }
     }
 
-    /** Grants one turn, and moves the app to the end of the rotation. Returns false if the app must wait. */
+    /** Lets one worker write, and moves the app to the end of the rotation. Returns false if the app must wait. */
     private boolean serveFirstWaiter(App app, StoreView store, List<Reply> replies) {
         double now = toSeconds(store.nowNanos);
         ledger.recordWaitingWorkers(waiting, now);
@@ -258,7 +261,9 @@ public final class TurnQueue {
             return false;
         }
         Waiter waiter = app.waiters.first();
-        if (!waiter.answer.isDone()) {
+        if (store.mayWriteWithoutTurn.test(app.check, verdict)) {
+            replies.add(new Reply(waiter, new TurnAnswer.Plain(verdict)));
+        } else if (!waiter.answer.isDone()) {
             double reuseTime = ledger.grantTurn(app.turns, waiter.worker, app.isUnlimited(store.nowNanos), now);
             app.granted++;
             grantedNanos = store.nowNanos;

@@ -36,7 +36,7 @@ class TurnQueueTest {
     }
 
     private TurnQueue.StoreView view() {
-        return new TurnQueue.StoreView(progress, gate, _ -> false, nowNanos);
+        return new TurnQueue.StoreView(progress, gate, _ -> false, (_, _) -> false, nowNanos);
     }
 
     private CompletableFuture<TurnAnswer> ask(int app) {

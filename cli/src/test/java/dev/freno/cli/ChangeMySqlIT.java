@@ -24,13 +24,22 @@ class ChangeMySqlIT {
 
     @BeforeAll
     static void start() {
-        server = MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 1);
+        server = startWithoutGtids(1);
         server.execute(
                 "create database shop",
                 "create table shop.t (id int primary key, n int)",
                 "insert into shop.t values (1, 0)",
                 "create user job@'%' identified by 'secret'",
                 "grant all on shop.* to job@'%'");
+    }
+
+    /** MySQL 9.6 has GTIDs by default, with which a job needs no privilege to read a replica's position. */
+    private static MySqlServer startWithoutGtids(int serverId) {
+        return MySqlServer.start(
+                Path.of(System.getProperty("mysql.root", "/")),
+                serverId,
+                "--gtid-mode=OFF",
+                "--enforce-gtid-consistency=OFF");
     }
 
     @AfterAll
@@ -90,7 +99,7 @@ class ChangeMySqlIT {
     /** Regression: the job started, could not measure the lag, and waited forever. */
     @Test
     void jobDoesNotStartWithoutTheReplicationClientPrivilege() {
-        try (MySqlServer replica = MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 2)) {
+        try (MySqlServer replica = startWithoutGtids(2)) {
             replica.execute(
                     "create database shop",
                     "create user job@'%' identified by 'secret'",

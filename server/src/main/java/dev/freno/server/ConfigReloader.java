@@ -162,7 +162,7 @@ public final class ConfigReloader implements AutoCloseable {
             case ConfigResult.Loaded loaded
             when mightRemoveStoreBecauseOfConfigTypo(loaded) ->
                 rejectReload(
-                        loaded.ignoredSettings().stream()
+                        loaded.ignoredStores().stream()
                                 .map(ConfigProblem::toString)
                                 .toList(),
                         now,
@@ -180,7 +180,7 @@ public final class ConfigReloader implements AutoCloseable {
     }
 
     /**
-     * Returns whether a reload would remove a running store while the files contain an ignored setting, such as a
+     * Returns whether a reload would remove a running store while the files contain ignored stores, as in a
      * misspelled section of {@code Stores}. Such a reload is rejected, because {@code /check-if-exists} would then
      * answer 200 for that store.
      */
@@ -188,7 +188,7 @@ public final class ConfigReloader implements AutoCloseable {
         Set<StoreKey> latest = loaded.config().stores().stream()
                 .map(store -> store.spec().key())
                 .collect(Collectors.toSet());
-        return !loaded.ignoredSettings().isEmpty()
+        return !loaded.ignoredStores().isEmpty()
                 && applied.stores().stream()
                         .anyMatch(store -> !latest.contains(store.spec().key()));
     }

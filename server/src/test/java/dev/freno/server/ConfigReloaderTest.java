@@ -30,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the configuration is reloaded, and what is logged and reported about a reload. */
 class ConfigReloaderTest {
@@ -109,6 +111,27 @@ class ConfigReloaderTest {
         pollFiles();
         assertThat(applied).isEmpty();
         assertThat(reload.status().errors()).singleElement().asString().contains("Stores.Percona", "ignored");
+    }
+
+    /** Regression: a setting without effect, which cannot hide a store, made the node keep the removed store. */
+    @ParameterizedTest
+    @ValueSource(strings = {"\"Capacity\": 8", "\"ThrottleThreshold\": 1", "\"UseTLS\": true"})
+    void reloadRemovesAStoreAlthoughASettingIsMisplaced(String setting) throws IOException {
+        Files.writeString(file, config(", " + setting, 1).replace("\"a\":", "\"b\":"));
+        assertThat(read().ignoredSettings()).isNotEmpty();
+        pollFiles();
+        assertThat(reload.status().errors()).isEmpty();
+        assertThat(applied.getLast())
+                .extracting(store -> store.spec().key().name())
+                .containsExactly("b");
+    }
+
+    @Test
+    void reloadIsRefusedWhenAnErrorInALenientSectionWouldRemoveARunningStore() throws IOException {
+        Files.writeString(file, config(", \"Capacity\": 8", -1).replace("MySQL", "MariaDB"));
+        pollFiles();
+        assertThat(applied).isEmpty();
+        assertThat(reload.status().errors()).singleElement().asString().contains("Stores.MariaDB", "ignored");
     }
 
     /** Regression: moving the file away to edit it removed all stores and logins. */

@@ -431,7 +431,7 @@ public final class ConfigKeys {
         } else if (isCommentedOut) {
             context.reportWarning(place, UNKNOWN);
         } else if (looksLikeStoreDefinition(member)) {
-            context.reportIgnoredSetting(
+            context.reportIgnoredStores(
                     place,
                     UNKNOWN + ", so the stores in it are ignored. A store belongs in Stores.MySQL.Clusters.NAME or"
                             + " Stores.PostgreSQL.Clusters.NAME. To set a key aside, begin its name with _");

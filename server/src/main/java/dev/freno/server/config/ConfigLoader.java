@@ -246,6 +246,13 @@ public final class ConfigLoader {
             return warnings().stream().filter(ConfigProblem::isIgnoredSetting).toList();
         }
 
+        /** Returns the warnings about sections whose stores freno ignores. */
+        default List<ConfigProblem> ignoredStores() {
+            return warnings().stream()
+                    .filter(warning -> warning.ignored() == ConfigProblem.Ignored.STORES)
+                    .toList();
+        }
+
         record Loaded(NodeConfig config, List<ConfigProblem> warnings) implements ConfigResult {
             public Loaded {
                 warnings = List.copyOf(warnings);

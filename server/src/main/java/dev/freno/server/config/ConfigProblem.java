@@ -4,12 +4,26 @@ package dev.freno.server.config;
  * An error or a warning about the configuration. Never contains a password.
  *
  * @param text what is wrong, quoting the offending text; one line of bounded length
- * @param isIgnoredSetting whether this warning reports a store, a limit or a TLS setting that has no effect. A node starts with
- *     such a configuration, because earlier versions did, but {@code freno config check} does not call it fine
  */
-public record ConfigProblem(ConfigLocation place, String text, boolean isIgnoredSetting) {
+public record ConfigProblem(ConfigLocation place, String text, Ignored ignored) {
+    /** What has no effect because of the mistake that a warning reports. */
+    public enum Ignored {
+        NOTHING_IMPORTANT,
+        /** A limit such as {@code Capacity}, or a TLS setting. */
+        SETTING,
+        STORES
+    }
+
     public ConfigProblem(ConfigLocation place, String text) {
-        this(place, text, false);
+        this(place, text, Ignored.NOTHING_IMPORTANT);
+    }
+
+    /**
+     * Returns whether this warning reports a store, a limit or a TLS setting that has no effect. A node starts with such a
+     * configuration, because earlier versions did, but {@code freno config check} does not call it fine.
+     */
+    public boolean isIgnoredSetting() {
+        return ignored != Ignored.NOTHING_IMPORTANT;
     }
 
     /** The prefix of the message about an environment variable that is not set. */

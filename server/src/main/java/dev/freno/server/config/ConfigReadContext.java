@@ -69,10 +69,19 @@ final class ConfigReadContext {
         }
     }
 
-    /** Records a warning that a configured store, limit or TLS setting has no effect. See {@link ConfigProblem#isIgnoredSetting}. */
+    /** Records a warning that a configured limit or TLS setting has no effect. See {@link ConfigProblem#isIgnoredSetting}. */
     void reportIgnoredSetting(ConfigLocation place, String text) {
+        reportIgnored(place, text, ConfigProblem.Ignored.SETTING);
+    }
+
+    /** Records a warning that the stores in a section are not served. */
+    void reportIgnoredStores(ConfigLocation place, String text) {
+        reportIgnored(place, text, ConfigProblem.Ignored.STORES);
+    }
+
+    private void reportIgnored(ConfigLocation place, String text, ConfigProblem.Ignored ignored) {
         ConfigProblem warning = sanitize(place, text);
-        warnings.add(new ConfigProblem(warning.place(), warning.text(), true));
+        warnings.add(new ConfigProblem(warning.place(), warning.text(), ignored));
     }
 
     /**
@@ -90,7 +99,7 @@ final class ConfigReadContext {
             problems.remove(problem);
             tolerated.add(problem);
             String separator = problem.text().endsWith("?") ? " " : ". ";
-            reportIgnoredSetting(problem.place(), problem.text() + separator + consequence);
+            reportIgnoredStores(problem.place(), problem.text() + separator + consequence);
         }
         return added.isEmpty() ? result : null;
     }

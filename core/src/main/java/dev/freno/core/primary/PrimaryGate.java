@@ -66,6 +66,10 @@ public final class PrimaryGate {
 
     /** Sets how many sessions the primary can serve at once; 0 if that is unknown */
     public void setCapacity(int sessions) {
+        if (capacity > 0 && sessions == 0) {
+            // Without a capacity, the node times a slower query, which would look like a shortage of cores.
+            guess.forgetQueryTimes();
+        }
         capacity = sessions;
     }
 

@@ -25,7 +25,7 @@ final class RoomGuess {
     private final UsualSessions usual = new UsualSessions();
     private final Surge surge = new Surge(usual);
     private final MeasuringPause pause = new MeasuringPause(usual, surge);
-    private final CoreShortage cores = new CoreShortage();
+    private CoreShortage cores = new CoreShortage();
     private ConcurrencyLimit limit = new ConcurrencyLimit(usual);
 
     private final @Nullable UsualSessions upperBound;
@@ -180,6 +180,10 @@ final class RoomGuess {
 
     void forgetLimit() {
         limit = new ConcurrencyLimit(usual);
+    }
+
+    void forgetQueryTimes() {
+        cores = new CoreShortage();
     }
 
     void forgetRecentCounts() {

@@ -19,6 +19,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Iterable, Iterator
+from enum import Enum, auto
 from typing import NamedTuple
 
 from freno import Permission
@@ -38,6 +39,9 @@ CRLF_CLAUSE = re.compile(r"""TERMINATED\s+BY\s*['"]\\r\\n""", re.IGNORECASE)
 LF_CLAUSE = re.compile(r"""TERMINATED\s+BY\s*['"]\\n""", re.IGNORECASE)
 LINES_CLAUSE = re.compile(r"\bLINES\s+(STARTING|TERMINATED)\b", re.IGNORECASE)
 LOAD_STATEMENT = re.compile(r"\bLOAD\s+DATA\b|\bFROM\s+P?STDIN\b", re.IGNORECASE)
+LOAD_DATA = re.compile(r"\bLOAD\s+DATA\b", re.IGNORECASE)
+COPY_CSV = re.compile(r"\bFROM\s+P?STDIN\b.*\bCSV\b", re.IGNORECASE | re.DOTALL)
+COPY_QUOTING_CLAUSE = re.compile(r"\b(QUOTE|ESCAPE)(\s+AS)?\s*E?'", re.IGNORECASE)
 
 
 class Part(NamedTuple):
@@ -47,11 +51,30 @@ class Part(NamedTuple):
     last_line: int
 
 
+class InnerQuotes(Enum):
+    """What to do with an unquoted value that has pairs of quotation marks, such as x;"y";z between commas."""
+
+    KEEP = auto()  # LOAD DATA stores the value as it is.
+    ENCLOSE = auto()  # COPY would drop the quotation marks.
+    REFUSE = auto()  # The statement or its separator is unknown.
+
+
 def find_stated_separator(command: list[str], first_line: bytes) -> bytes | None:
-    """Ignores a separator that the input lacks, such as a shell variable or an escape sequence."""
-    clause = SEPARATOR_CLAUSE.search(" ".join(command))
+    """Ignores a longer separator that the input lacks, such as a shell variable or an escape sequence."""
+    arguments = " ".join(command)
+    if any(map(COPY_CSV.search, command)) and "DELIMITER" not in arguments.upper():
+        return b","
+    clause = SEPARATOR_CLAUSE.search(arguments)
     text = os.fsencode(clause[1].replace(r"\t", "\t")) if clause else b""
-    return re.escape(text) if text and text in first_line else None
+    return re.escape(text) if len(text) == 1 or (text and text in first_line) else None
+
+
+def find_inner_quotes(command: list[str]) -> InnerQuotes:
+    arguments = " ".join(command)
+    if LOAD_DATA.search(arguments):
+        return InnerQuotes.KEEP
+    has_default_quoting = any(map(COPY_CSV.search, command)) and not COPY_QUOTING_CLAUSE.search(arguments)
+    return InnerQuotes.ENCLOSE if has_default_quoting else InnerQuotes.REFUSE
 
 
 def guess_separator(first_line: bytes) -> bytes:
@@ -70,7 +93,19 @@ def remove_quoted_values(row: bytes, separator: bytes) -> bytes:
     return re.sub(rb'(?:^|%b)"[^"]*(?:""[^"]*)*"(?=%b|\Z)' % (separator, separator), b"", row)
 
 
-def read_rows(lines: Iterable[bytes], separator: bytes) -> Iterator[Part]:
+def enclose_inner_quotes(row: bytes, separator: bytes) -> bytes:
+    """Leaves out values such as 5" disk, or "a" after a space, which may be quoted values that are written wrongly."""
+
+    def enclose(field: re.Match[bytes]) -> bytes:
+        start, value = field.groups()
+        has_pairs = b'"' in value and value.count(b'"') % 2 == 0
+        is_literal = has_pairs and not re.search(rb'^[\s=]*"|[\r\n]', value)
+        return start + b'"' + value.replace(b'"', b'""') + b'"' if is_literal else field[0]
+
+    return re.sub(rb'(?s)(^|%b)("[^"]*(?:""[^"]*)*"|(?:(?!%b).)*)' % (separator, separator), enclose, row)
+
+
+def read_rows(lines: Iterable[bytes], separator: bytes, inner_quotes: InnerQuotes) -> Iterator[Part]:
     """Yields rows with their line ends. A line break after an odd number of quotation marks belongs to a value."""
     row = bytearray()
     first_line = 1
@@ -79,8 +114,7 @@ def read_rows(lines: Iterable[bytes], separator: bytes) -> Iterator[Part]:
         row += line
         quotation_marks += line.count(b'"')
         if quotation_marks % 2 == 0:
-            check_row(bytes(row).rstrip(b"\r\n"), first_line, separator)
-            yield Part(bytes(row), number)
+            yield Part(prepare_row(bytes(row), first_line, separator, inner_quotes), number)
             row.clear()
             first_line = number + 1
     if row:
@@ -93,9 +127,20 @@ def remove_byte_order_mark(line: bytes) -> bytes:
     return line.removeprefix(codecs.BOM_UTF8)
 
 
-def check_row(row: bytes, line: int, separator: bytes) -> None:
+def prepare_row(row: bytes, line: int, separator: bytes, inner_quotes: InnerQuotes) -> bytes:
+    """Returns the row as the server needs it, or raises a ValueError if the server would misread it."""
+    values = row.rstrip(b"\r\n")
+    unquoted = remove_quoted_values(values, separator) if b'"' in values else values
+    if b'"' in unquoted and inner_quotes != InnerQuotes.REFUSE:
+        enclosed = enclose_inner_quotes(values, separator)
+        check_unquoted_text(remove_quoted_values(enclosed, separator), line)
+        return enclosed + row.removeprefix(values) if inner_quotes == InnerQuotes.ENCLOSE else row
+    check_unquoted_text(unquoted, line)
+    return row
+
+
+def check_unquoted_text(unquoted: bytes, line: int) -> None:
     """PostgreSQL would read all rows between the unquoted values 5" disk and 3" disk as one value."""
-    unquoted = remove_quoted_values(row, separator) if b'"' in row else row
     if b"\r" in unquoted:
         raise ValueError(f"line {line}: a carriage return is outside of quotes. Save the file with LF or CRLF")
     if b'"' in unquoted:
@@ -113,6 +158,11 @@ def skip_header(rows: Iterator[Part], header: str, separator: bytes) -> None:
         raise ValueError(
             f"line 1 is not the header {header}, but {first_row[:200].decode(errors='replace')!r}."
             " Correct --header, or leave it out if the file has no header"
+        )
+    if len(names) > 1 and not re.search(separator, first_row):
+        raise ValueError(
+            f"line 1, {first_row[:200].decode(errors='replace')!r}, lacks the separator of the statement."
+            " Name the file's separator in the command's COPY or LOAD DATA"
         )
 
 
@@ -151,7 +201,9 @@ def load_chunks(permission: Permission, header: str, command: list[str]) -> None
         first_line = remove_byte_order_mark(sys.stdin.buffer.readline())
         stated_separator = find_stated_separator(command, first_line)
         separator = stated_separator or guess_separator(first_line)
-        rows = read_rows(itertools.chain([first_line], sys.stdin.buffer) if first_line else [], separator)
+        inner_quotes = find_inner_quotes(command) if stated_separator else InnerQuotes.REFUSE
+        lines = itertools.chain([first_line], sys.stdin.buffer) if first_line else iter([])
+        rows = read_rows(lines, separator, inner_quotes)
         if header:
             skip_header(rows, header, separator)
         # A guessed separator is no proof of several columns: it may be the @ in a list of mail addresses.

@@ -196,6 +196,35 @@ class DocumentedImportsIT {
                 "echo '1,a;\"b\"' | python3 load_csv.py import main1 sh -c cat \"DELIMITER ','\"", "a quotation mark"));
     }
 
+    /** Regression: such a value was refused, or, without a separator in the first line, lost its quotation marks. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            LOAD DATA FIELDS TERMINATED BY ','          | 1,x;"y";z,"a,b" | 1,x;"y";z,"a,b"
+            LOAD DATA FIELDS TERMINATED BY ';'          | x;"y";z         | x;"y";z
+            COPY t FROM STDIN (FORMAT csv)              | ,x;"y";z,"a,b"  | ,"x;""y"";z","a,b"
+            COPY t FROM STDIN CSV DELIMITER ','         | x;"y";z         | "x;""y"";z"
+            COPY t FROM STDIN CSV DELIMITER ';'         | x;"y";z         | x;"y";z
+            """)
+    void csvScriptKeepsPairsOfQuotationMarksInAnUnquotedValue(String sql, String row, String sent) throws IOException {
+        Files.writeString(directory.resolve("orders.csv"), row + "\n");
+
+        assertThat(runScript("python3 load_csv.py import main1 sh -c cat \"" + sql + "\" <orders.csv"))
+                .containsExactly(sent);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            id,note\\n1, "a"          | line 2: a quotation mark
+            id,note\\n1;"a,b";c       | line 2: a quotation mark
+            id,note\\n1,5" a\\n2,3" b | line 2: a quotation mark
+            id;note\\n1;"a"           | lacks the separator
+            """)
+    void csvScriptRefusesQuotationMarksThatMayEncloseAValue(String file, String cause) throws IOException {
+        runScript(expectingFailure(
+                "printf '" + file + "' | python3 load_csv.py --header=id,note import main1 sh -c cat 'from stdin csv'",
+                cause));
+    }
+
     /** Regression: such files lost rows without an error. */
     @ParameterizedTest
     @CsvSource(

@@ -17,10 +17,11 @@ public enum SessionCounter {
      * Autovacuum has no role, and a standby's WAL sender has no database.
      */
     POSTGRESQL {
+        // The argument is always NULL, which selects all sessions. It raises work_mem before the rows are collected.
         private static final String ACTIVE_SESSIONS = """
-                SELECT count(*) FROM pg_catalog.pg_stat_get_activity(NULL)
+                SELECT count(*) FROM pg_catalog.pg_stat_get_activity(CASE WHEN %s = '' THEN 0 END)
                 WHERE (backend_xmin IS NOT NULL OR backend_xid IS NOT NULL) AND usesysid IS NOT NULL AND datid IS NOT NULL
-                  AND pid <> pg_backend_pid()""";
+                  AND pid <> pg_backend_pid()""".formatted(StatisticsMemory.RAISE_WORK_MEM);
 
         private static final String NOT_PARALLEL_WORKERS = " AND leader_pid IS NULL";
 

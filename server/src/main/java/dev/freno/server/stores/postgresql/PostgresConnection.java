@@ -3,12 +3,14 @@ package dev.freno.server.stores.postgresql;
 import dev.freno.server.net.PostgresSessions;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
+import dev.freno.server.net.StatisticsMemory;
 import dev.freno.server.net.TimeLimitedDatabaseSocket;
 import java.net.InetAddress;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -79,6 +81,9 @@ final class PostgresConnection extends SqlConnection {
     }
 
     private QueryResult queryOnce(String sql, int maxRows) throws SQLException {
+        if (StatisticsMemory.isNeededBy(sql)) {
+            return queryStatistics(sql, maxRows);
+        }
         if (sql.indexOf('?') >= 0) {
             // Send the query as a plain statement. A question mark in it is a PostgreSQL operator, which a
             // PreparedStatement would mistake for a parameter.
@@ -91,6 +96,14 @@ final class PostgresConnection extends SqlConnection {
         }
         try (ResultSet answer = statement.executeQuery()) {
             return readResultSet(answer, maxRows);
+        }
+    }
+
+    /** Uses a plain statement, because the driver would split a prepared one into two transactions. */
+    private QueryResult queryStatistics(String sql, int maxRows) throws SQLException {
+        try (Statement statement = jdbcConnection().createStatement()) {
+            statement.execute(comment + StatisticsMemory.PREFIX + sql);
+            return statement.getMoreResults() ? readResultSet(statement.getResultSet(), maxRows) : QueryResult.EMPTY;
         }
     }
 

@@ -45,14 +45,15 @@ groups:
       - alert: FrenoStoreWithoutValue
         expr: |
           max by (job, store) (
-            freno_store_refuses{reason=~"NOT_COLLECTED_YET|NO_HOSTS|PROBE_FAILED|STALE"} and on (job, instance) (freno_group_leading == 1)
+            (freno_store_refuses{reason=~"NOT_COLLECTED_YET|NO_HOSTS|PROBE_FAILED|STALE"} or freno_store_primary_failing)
+            and on (job, instance) (freno_group_leading == 1)
           ) == 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "freno has no fresh value of {{ $labels.store }}, and refuses writes to it."
-          action: "See with freno status --hosts what fails on which host. Fix the host or the account, or skip the host."
+          summary: "freno cannot probe the primary or a replica of {{ $labels.store }}, or has no fresh value, and refuses writes to it."
+          action: "See with freno status --hosts what fails on which host. Fix the host or the account, or skip a failing replica."
           docs: /docs/on-call.html#frenostorewithoutvalue
 
       - alert: FrenoPrimaryReadOnly

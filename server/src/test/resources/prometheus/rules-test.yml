@@ -102,8 +102,8 @@ tests:
         exp_alerts:
           - exp_labels: {job: freno, store: mysql/main2, severity: warning}
             exp_annotations:
-              summary: "freno has no fresh value of mysql/main2, and refuses writes to it."
-              action: "See with freno status --hosts what fails on which host. Fix the host or the account, or skip the host."
+              summary: "freno cannot probe the primary or a replica of mysql/main2, or has no fresh value, and refuses writes to it."
+              action: "See with freno status --hosts what fails on which host. Fix the host or the account, or skip a failing replica."
               docs: /docs/on-call.html#frenostorewithoutvalue
       - {eval_time: 10m, alertname: FrenoAllStoresRefuse}
     promql_expr_test:
@@ -127,6 +127,28 @@ tests:
       - expr: count(ALERTS{alertname="FrenoStoreRefusesWrites",alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{}', value: 1}]
+
+  # A dead primary counted as lag, so the first alert came after half an hour.
+  - name: one store has lost its primary, and another one has a lagging replica
+    interval: 1m
+    input_series:
+      - {series: 'freno_group_leading{job="freno",instance="a"}', values: '1x20'}
+      - {series: 'freno_group_leading{job="freno",instance="b"}', values: '0x20'}
+      - {series: 'freno_store_refuses{job="freno",instance="a",store="mysql/main1",reason="THRESHOLD_EXCEEDED"}', values: '1x20'}
+      - {series: 'freno_store_primary_failing{job="freno",instance="a",store="mysql/main1"}', values: '1x20'}
+      - {series: 'freno_store_refuses{job="freno",instance="a",store="mysql/main2",reason="THRESHOLD_EXCEEDED"}', values: '1x20'}
+      - {series: 'freno_store_primary_failing{job="freno",instance="a",store="mysql/main2"}', values: '0x20'}
+      - {series: 'freno_store_primary_failing{job="freno",instance="b",store="mysql/main2"}', values: '1x20'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: FrenoStoreWithoutValue}
+      - eval_time: 5m
+        alertname: FrenoStoreWithoutValue
+        exp_alerts:
+          - exp_labels: {job: freno, store: mysql/main1, severity: warning}
+            exp_annotations:
+              summary: "freno cannot probe the primary or a replica of mysql/main1, or has no fresh value, and refuses writes to it."
+              action: "See with freno status --hosts what fails on which host. Fix the host or the account, or skip a failing replica."
+              docs: /docs/on-call.html#frenostorewithoutvalue
 
   # Somebody was woken to repair a host or an account, and both were fine.
   - name: stores refuse although they have a value

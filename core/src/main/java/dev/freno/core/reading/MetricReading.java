@@ -1,5 +1,6 @@
 package dev.freno.core.reading;
 
+import dev.freno.core.store.InstanceKey;
 import org.jspecify.annotations.Nullable;
 
 /** The result of probing one metric on one host: a value or a failure. */
@@ -21,6 +22,11 @@ public sealed interface MetricReading {
                     case Failure failure -> failure.why();
                 };
         return why == null ? null : why.cause();
+    }
+
+    /** Returns the {@linkplain ReadingExplanation#lostPrimary primary whose failed probes explain this lag}, or null. */
+    default @Nullable InstanceKey lostPrimary() {
+        return this instanceof Value lag && lag.note() != null ? lag.note().lostPrimary() : null;
     }
 
     /**

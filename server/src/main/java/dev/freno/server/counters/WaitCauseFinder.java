@@ -1,8 +1,10 @@
 package dev.freno.server.counters;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.rules.Rule;
+import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.core.turn.TurnLimit;
@@ -55,6 +57,10 @@ record WaitCauseFinder(StoreRegistry stores, Checker checker, Group group) {
         CheckVerdict.RequiredStoreVerdict required = refusal.blockingRequiredStore();
         if (required != null) {
             return findInVerdict(required.verdict(), required.store(), now);
+        }
+        InstanceKey lostPrimary = store.lostPrimary();
+        if (lostPrimary != null && refusal.reason() == CheckReason.THRESHOLD_EXCEEDED) {
+            return new Obstacle(new WaitCause(WaitCause.Kind.NO_VALUE, lostPrimary.toString(), "", ""), 0);
         }
         WaitCause cause = WaitCause.ofRefusal(
                 refusal.reason(), refusal.decisive(), store.state().spec());

@@ -92,7 +92,8 @@ public sealed interface Event {
     /** Returns the coarse category of this event, for scanning and filtering lists of events. */
     default EventKind kind() {
         return switch (this) {
-            case StoreRefusesWrites it when it.cause().reason().hasMeasuredValue() -> EventKind.BEHIND;
+            case StoreRefusesWrites it
+            when it.cause().reason().hasMeasuredValue() && it.primaryProblem() == null -> EventKind.BEHIND;
             case UnthrottledWriterDetected _, PrimaryOverloaded _ -> EventKind.BEHIND;
             case StoreRefusesWrites _,
                     HostProbeFailed _,
@@ -166,12 +167,13 @@ public sealed interface Event {
      *
      * @param cause the finding that makes the store refuse
      * @param unit the unit of the finding's value; null for a plain number
+     * @param primaryProblem why freno cannot probe the primary or count its sessions, if that causes the refusal
      */
     record StoreRefusesWrites(
             StoreKey store,
             MetricCheckResult cause,
             @Nullable String unit,
-            @Nullable String sessionCountProblem) implements StoreEvent {
+            @Nullable String primaryProblem) implements StoreEvent {
         /** Creates the event of a refusal by a metric. */
         public StoreRefusesWrites(StoreKey store, MetricCheckResult cause, @Nullable String unit) {
             this(store, cause, unit, null);
@@ -182,8 +184,9 @@ public sealed interface Event {
             return store + " refuses writes: "
                     + (cause.isAboutCapacity()
                             ? "it has a capacity, but its primary's sessions cannot be counted, because "
-                                    + sessionCountProblem
-                            : EventText.describeRefusalCause(cause, unit));
+                                    + primaryProblem
+                            : EventText.describeRefusalCause(cause, unit)
+                                    + (primaryProblem == null ? "" : ", because " + primaryProblem));
         }
 
         @Override

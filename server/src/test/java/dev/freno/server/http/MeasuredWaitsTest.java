@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
+import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.lab.Eventually;
 import dev.freno.server.OpenApiDocument;
@@ -70,6 +71,17 @@ class MeasuredWaitsTest {
         assertThat(waits.getLast().value()).isEqualTo(87);
         assertThat(node.metricValue("freno_app_wait_seconds_total.purge.mysql/main1.LAG"))
                 .isEqualTo(30);
+    }
+
+    /** Regression: an app that waited for a dead primary was reported as slowed by the lag of a replica. */
+    @Test
+    void lagBehindALostPrimaryIsAWaitForThatPrimary() throws IOException {
+        store.recordLag(61);
+        store.setLostPrimary(new InstanceKey("primary", 3306));
+        node.get(CHECK);
+        sampleFor(1);
+
+        assertThat(secondsByCause()).isEqualTo(Map.of("no value from primary:3306", 1L));
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.SessionCount;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.HostIgnoreRules;
+import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
@@ -127,5 +128,9 @@ public final class StoreWithTurns {
     /** Records a first count of the primary's sessions, after which the primary allows one turn at a time. */
     void countSessionsOfPrimary() {
         store.turns().recordActiveSessions(0, 0, 0, node.moments.now().nanos());
+    }
+
+    void setLostPrimary(InstanceKey primary) {
+        store.setLostPrimary(primary);
     }
 }

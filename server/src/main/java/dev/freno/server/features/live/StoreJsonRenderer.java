@@ -102,10 +102,13 @@ public final class StoreJsonRenderer {
         String worst = relevant.host() == null || blocker != null || isRefusedElsewhere
                 ? null
                 : relevant.host().toString();
+        ProbeFailureKind failureKind = blocker == null && report.isLagOfLostPrimary(decisive)
+                ? ProbeFailureKind.PRIMARY_UNKNOWN
+                : decisive.failure();
         String failure = isUncounted
                 ? "it has a capacity, but its primary's sessions cannot be counted"
-                : decisive.failure() != null
-                        ? describeFailure(decisive.failure())
+                : failureKind != null
+                        ? describeFailure(failureKind)
                         : decisive.reason() == CheckReason.READ_ONLY
                                 ? "is read-only"
                                 : blocker != null

@@ -37,6 +37,9 @@ final class MetricCatalog {
             freno_primary_capacity_sessions | store | | The store's `Capacity`, if it has one.
             freno_primary_overloaded | store | | 1 from the 30th second of an overload of the primary until its end, if a \
             job has asked during the overload or up to 30 seconds before; otherwise 0.
+            freno_store_primary_failing | store | | 1 while the store refuses writes, and freno cannot probe its \
+            primary or count the sessions for a capacity, even if checks report a lag; otherwise 0. Absent \
+            while the store is dormant.
             freno_app_wait_seconds_total | app, store, cause | | Time that the app's average worker has waited, by \
             cause, such as LAG, THROTTLE, PAUSE, TURN_REPLICA or NO_LEADER. Several nodes can count the same time, \
             so combine nodes with max. At most %d series.

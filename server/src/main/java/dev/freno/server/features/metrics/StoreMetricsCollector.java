@@ -44,10 +44,12 @@ final class StoreMetricsCollector {
         int hostsLeft = hasHosts ? MAX_HOSTS : 0;
         int replicasLeft = hostsLeft;
         for (LiveStore store : stores.allStores()) {
-            addStoreMetrics(metrics, store, stores.evaluateStore(store, now));
+            CheckVerdict.MetricsVerdict verdict = stores.evaluateStore(store, now);
+            addStoreMetrics(metrics, store, verdict);
             replicasLeft = addReplicaEstimates(metrics, store, replicasLeft);
             StoreReport report = reports.apply(store.key());
             if (report != null) {
+                addPrimaryFailure(metrics, report, verdict);
                 addInventoryMetrics(metrics, store.key().toString(), report.inventory(), now);
                 hostsLeft = addHostMetrics(metrics, report, now, hostsLeft);
             }
@@ -79,6 +81,18 @@ final class StoreMetricsCollector {
                     verdict.isAllowed() ? 0 : 1,
                     name,
                     verdict.reason().name());
+        }
+    }
+
+    /** Checks can report a dead primary as lag, so the reason in {@code freno_store_refuses} is not enough for an alert. */
+    private static void addPrimaryFailure(
+            MetricWriter metrics, StoreReport store, CheckVerdict.MetricsVerdict verdict) {
+        if (!store.dormant()) {
+            boolean isFailing = !verdict.isAllowed() && store.isPrimaryFailing(verdict.reason());
+            metrics.addSample(
+                    "freno_store_primary_failing",
+                    isFailing ? 1 : 0,
+                    store.state().spec().key().toString());
         }
     }
 

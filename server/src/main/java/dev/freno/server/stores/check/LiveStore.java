@@ -2,6 +2,7 @@ package dev.freno.server.stores.check;
 
 import dev.freno.core.backlog.Backlog;
 import dev.freno.core.check.Decision;
+import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.check.SessionCount;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.HostReading;
@@ -66,6 +67,7 @@ public final class LiveStore {
     private volatile TurnQueue turns = new TurnQueue();
     private volatile Map<String, List<Backlog>> backlogs = Map.of();
     private volatile boolean lacksByteCounts;
+    private volatile @Nullable InstanceKey lostPrimary;
     private volatile boolean hasDemandForSessionCounts;
     private volatile long primaryFullSinceNanos = NOT_FULL;
     private double slowProbeSeconds;
@@ -405,7 +407,26 @@ public final class LiveStore {
 
     /** Returns whether a host's latest reading is a value rather than a failure. Requires the store's lock. */
     public boolean hasMetricValue(InstanceKey host, int metric) {
-        return metrics.get(metric).hasValue(host);
+        return metrics.get(metric).findReading(host) instanceof MetricReading.Value;
+    }
+
+    /** Returns the reading behind a metric's result; null if the result is about no host's reading. */
+    public @Nullable MetricReading findReading(MetricCheckResult result) {
+        for (int metric = 0; metric < metrics.size(); metric++) {
+            if (spec.metrics().get(metric).name().equals(result.metric())) {
+                return metrics.get(metric).findReading(result.host());
+            }
+        }
+        return null;
+    }
+
+    /** Returns the primary whose failed probes explain the lag by which the store refuses writes, or null. Thread-safe. */
+    public @Nullable InstanceKey lostPrimary() {
+        return lostPrimary;
+    }
+
+    public void setLostPrimary(@Nullable InstanceKey latest) {
+        lostPrimary = latest;
     }
 
     /** Recomputes each metric's value over all hosts if a host's reading has expired. Cheap if none has expired. */

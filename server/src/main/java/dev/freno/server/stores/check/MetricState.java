@@ -201,9 +201,9 @@ final class MetricState {
                 && value.value() <= highest.value();
     }
 
-    boolean hasValue(InstanceKey host) {
-        HostReading existing = hosts.get(host);
-        return existing != null && existing.reading() instanceof MetricReading.Value;
+    @Nullable MetricReading findReading(@Nullable InstanceKey host) {
+        HostReading existing = host == null ? null : hosts.get(host);
+        return existing == null ? null : existing.reading();
     }
 
     /**

@@ -386,7 +386,9 @@ public final class ReplicaLagCalculator {
             completeUntil = findCaughtUpTimeBeforeReload(primary, clock.newestPosition(), applied);
         }
         double seconds = (nowNanos - completeUntil.orElse(clock.oldestSampleNanos())) / NANOS_PER_SECOND;
-        ReadingExplanation note = primaryFailure == null ? replica.state().note() : primaryFailure.why();
+        ReadingExplanation note = primaryFailure == null
+                ? replica.state().note()
+                : primaryFailure.why().withLostPrimary(primary);
         String gap = note == null && seconds > context.threshold() ? clock.describeTransactionGap(applied) : null;
         if (gap != null) {
             note = new ReadingExplanation(gap, applied.transactionGapCause());

@@ -5,6 +5,7 @@ import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.time.Moment;
@@ -15,6 +16,7 @@ import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.HostFailureTracker.HostMetric;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -119,12 +121,25 @@ public final class StoreHealthTracker {
         long unprovenNanos = state.mayExceedThresholdAtNanos();
         expiresAtNanos = now.nanos() < unprovenNanos ? unprovenNanos : Long.MAX_VALUE;
         CheckVerdict.MetricsVerdict verdict = evaluateStore(now);
+        MetricCheckResult decisive = verdict.decisive();
+        ReadingExplanation outage = findPrimaryOutage(decisive);
+        live.setLostPrimary(outage == null ? null : outage.lostPrimary());
         if (!isAwaited) {
-            refusals.recordCheckResult(
-                    config.spec(), verdict.decisive(), live.sessionCountProblem(), isLeader, now.nanos());
+            String primaryProblem =
+                    decisive.isAboutCapacity() ? live.sessionCountProblem() : Objects.toString(outage, null);
+            refusals.recordCheckResult(config.spec(), decisive, primaryProblem, isLeader, now.nanos());
             live.setWriteRefusalPeriod(refusals.refusalPeriod());
         }
         listener.onMetricResults(dropStaleResultsOfIdleStore(verdict.findings()));
+    }
+
+    /** Returns the note of a lag that exceeds the threshold while the replica's primary cannot be probed; otherwise null. */
+    private @Nullable ReadingExplanation findPrimaryOutage(MetricCheckResult decisive) {
+        return decisive.reason() == CheckReason.THRESHOLD_EXCEEDED
+                        && live.findReading(decisive) instanceof MetricReading.Value lag
+                        && lag.lostPrimary() != null
+                ? lag.note()
+                : null;
     }
 
     /**

@@ -1,7 +1,9 @@
 package dev.freno.server.stores.report;
 
+import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.MetricCheckResult;
+import dev.freno.core.check.SessionCount;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
@@ -19,12 +21,14 @@ import dev.freno.server.sources.LogicalSlots;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
+import dev.freno.server.topology.ReplicationSituation;
 import dev.freno.server.topology.TopologyDiagnosis;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -257,15 +261,43 @@ public record StoreReport(
      * is certain.
      */
     public @Nullable KnownProblem causeOf(MetricCheckResult finding) {
+        return findReading(finding).map(MetricReading::cause).orElse(null);
+    }
+
+    /** Returns whether a lag exceeds its threshold while freno cannot probe the replica's primary. */
+    public boolean isLagOfLostPrimary(MetricCheckResult finding) {
+        return finding.reason() == CheckReason.THRESHOLD_EXCEEDED
+                && findReading(finding).map(MetricReading::lostPrimary).isPresent();
+    }
+
+    /**
+     * Returns whether freno cannot probe a primary, or count the sessions for a capacity, in a way that refuses writes.
+     * Unlike {@link #isLagOfLostPrimary}, this also finds a primary behind a replica that is not the worst host.
+     *
+     * @param reason the reason with which the store refuses writes
+     */
+    public boolean isPrimaryFailing(CheckReason reason) {
+        // A store can work for years with an unreachable primary, by the lag that its replicas report.
+        boolean isUnreachableWithoutValue = !reason.hasMeasuredValue()
+                && diagnosis != null
+                && diagnosis.situation() == ReplicationSituation.PRIMARY_UNREACHABLE;
+        return isUnreachableWithoutValue
+                || (state.spec().policy().turns().capacity() > 0 && state.sessions() instanceof SessionCount.Failed)
+                || hosts.stream()
+                        .flatMap(List::stream)
+                        .filter(host -> host.status() == HostStatus.COUNTED)
+                        .map(HostReading::reading)
+                        .anyMatch(reading -> reading != null && reading.lostPrimary() != null);
+    }
+
+    private Optional<MetricReading> findReading(MetricCheckResult finding) {
         return state.spec().metrics().stream()
                 .filter(metric -> metric.name().equals(finding.metric()))
                 .map(metric -> hostReading(metric, finding.host()))
                 .filter(Objects::nonNull)
                 .map(HostReading::reading)
                 .filter(Objects::nonNull)
-                .findFirst()
-                .map(MetricReading::cause)
-                .orElse(null);
+                .findFirst();
     }
 
     /** Returns since when a metric has been failing on a host, in monotonic nanoseconds; null if it is not failing. */

@@ -27,10 +27,10 @@ final class WriteRefusalTracker {
     static final Duration FIRST_READINGS_GRACE = Duration.ofSeconds(10);
 
     /**
-     * If a refusal began with another cause, such as a slow first probe, and then continues for this long because the
-     * primary's sessions cannot be counted, a second event has that cause and its remedy.
+     * If a refusal began with another cause, such as a slow first probe, and then continues for this long because freno
+     * cannot probe the primary or count its sessions, a second event has that cause and its remedy.
      */
-    private static final Duration LASTING_UNCOUNTED = Duration.ofSeconds(2);
+    private static final Duration LASTING_PRIMARY_PROBLEM = Duration.ofSeconds(2);
 
     private static final long NEVER = WriteRefusalPeriod.NEVER;
 
@@ -42,10 +42,10 @@ final class WriteRefusalTracker {
     private long publishedSinceNanos = NEVER;
     /** When to publish a "store refuses" event if the store's first probe results have not arrived by then. */
     private long firstReadingsDeadlineNanos = NEVER;
-    /** Since when the store has refused writes only because its primary's sessions cannot be counted. */
-    private long uncountedSinceNanos = NEVER;
+    /** Since when the store has refused writes because freno cannot probe its primary or count the sessions there. */
+    private long primaryProblemSinceNanos = NEVER;
     /** Whether the latest "store refuses" event had that cause. */
-    private boolean hasPublishedUncounted;
+    private boolean hasPublishedPrimaryProblem;
 
     WriteRefusalTracker(EventPublisher events) {
         this.events = events;
@@ -59,31 +59,31 @@ final class WriteRefusalTracker {
      * Records whether the store refuses writes now, and publishes an event if a refusal has begun or ended.
      *
      * @param decisive the finding that decides a check of the store now
-     * @param sessionCountProblem why the primary's sessions cannot be counted; null if they can
+     * @param primaryProblem why freno cannot probe the primary or count its sessions, if that causes the refusal
      * @param publishes whether this node publishes the start of a refusal, which only the leader does
      */
     void recordCheckResult(
             StoreSpec store,
             MetricCheckResult decisive,
-            @Nullable String sessionCountProblem,
+            @Nullable String primaryProblem,
             boolean publishes,
             long nowNanos) {
         if (decisive.reason() != CheckReason.OK) {
             recordRefusal(decisive.reason() == CheckReason.NOT_COLLECTED_YET, publishes, nowNanos);
-            uncountedSinceNanos = decisive.isAboutCapacity() ? Math.min(uncountedSinceNanos, nowNanos) : NEVER;
+            primaryProblemSinceNanos = primaryProblem != null ? Math.min(primaryProblemSinceNanos, nowNanos) : NEVER;
             boolean isFirstEvent = publishedSinceNanos == NEVER && firstReadingsDeadlineNanos == NEVER;
-            boolean hasNewCause =
-                    !hasPublishedUncounted && uncountedSinceNanos <= nowNanos - LASTING_UNCOUNTED.toNanos();
+            boolean hasNewCause = !hasPublishedPrimaryProblem
+                    && primaryProblemSinceNanos <= nowNanos - LASTING_PRIMARY_PROBLEM.toNanos();
             if (publishes && (isFirstEvent || hasNewCause)) {
                 publishedSinceNanos = Math.min(publishedSinceNanos, refusal.sinceNanos());
-                hasPublishedUncounted = decisive.isAboutCapacity();
+                hasPublishedPrimaryProblem = primaryProblem != null;
                 events.publish(new Event.StoreRefusesWrites(
-                        store.key(), decisive, store.unit(decisive.metric()), sessionCountProblem));
+                        store.key(), decisive, store.unit(decisive.metric()), primaryProblem));
             }
             return;
         }
         firstReadingsDeadlineNanos = NEVER;
-        uncountedSinceNanos = NEVER;
+        primaryProblemSinceNanos = NEVER;
         if (publishedSinceNanos == NEVER) {
             refusal = WriteRefusalPeriod.NONE;
             return;

@@ -70,6 +70,21 @@ class StoreViewTest {
                 .contains("each is skipped");
     }
 
+    /** Regression: the page and the status began with "replica1 is 9 s behind" when the primary was dead. */
+    @Test
+    void storeViewReportsALostPrimaryAsAFailure() {
+        LiveStore store = new LiveStore(new StoreSpec(
+                new StoreKey("mysql", "main"), List.of(new MetricSpec("lag", 1, 1_000_000)), HostIgnoreRules.NONE));
+        store.setHosts(List.of(HOST), NOW);
+        var note = ReadingExplanation.of("its primary does not answer").withLostPrimary(PRIMARY);
+        store.recordReading(HOST, 0, new MetricReading.Value(9, 0, false, note), NOW);
+
+        JsonFields shown = shown(store.report(new DiscoveryStatus("static list", 1, 0L, null, null)));
+
+        assertThat(shown.getString("Reason")).isEqualTo("THRESHOLD_EXCEEDED");
+        assertThat(shown.getString("Failure")).isEqualTo("replicates from a primary that freno cannot query");
+    }
+
     /** Regression: the store was shown as accepting writes, although all its checks failed. */
     @Test
     void storeViewReportsACapacityWhoseSessionsCannotBeCounted() {

@@ -3,6 +3,7 @@ package dev.freno.server.features.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.MetricReading;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.http.RawHttpClient;
@@ -56,6 +57,18 @@ class ScrapedStoresTest {
                         "freno_store_refuses{reason=\"OK\",store=\"mysql/ok\"} 0.0",
                         "freno_store_refuses{reason=\"THRESHOLD_EXCEEDED\",store=\"mysql/over\"} 1.0",
                         "freno_store_refuses{reason=\"THRESHOLD_EXCEEDED\",store=\"mysql/two\"} 1.0");
+    }
+
+    /** Regression: the metrics showed a dead primary only as lag. */
+    @Test
+    void lagBehindALostPrimaryIsExportedAsAFailingPrimary() throws IOException {
+        String series = "freno_store_primary_failing{store=\"mysql/over\"} ";
+        assertThat(scraped(series)).containsExactly(series + "0.0");
+
+        Moment now = node.moments.now();
+        var note = ReadingExplanation.of("its primary does not answer").withLostPrimary(new InstanceKey("db", 3306));
+        node.stores.over.recordReading(TestStores.HOST, 0, new MetricReading.Value(7, now.nanos(), false, note), now);
+        assertThat(scraped(series)).containsExactly(series + "1.0");
     }
 
     @Test

@@ -26,10 +26,10 @@ public final class LoginRenewal {
 
     private final InstanceKey server;
     private final AccountLockGuard guard;
+    private final Backoff refusals = new Backoff();
     private Secret lastPassword;
     private long attemptNanos;
-    private long refusedNanos;
-    private long pauseAfterRefusalNanos;
+
     private boolean hasWarned;
 
     /** Begins with a connection that has just logged in with this password. */
@@ -49,9 +49,7 @@ public final class LoginRenewal {
     /** Returns whether freno may log in with this password now. If so, the caller must record the outcome. */
     public boolean tryBeginLogin(Secret password, long nowNanos) {
         attemptNanos = nowNanos;
-        if (pauseAfterRefusalNanos > 0
-                && password.equals(lastPassword)
-                && nowNanos - refusedNanos < pauseAfterRefusalNanos) {
+        if (password.equals(lastPassword) && !refusals.isDue(nowNanos)) {
             return false;
         }
         lastPassword = password;
@@ -63,7 +61,7 @@ public final class LoginRenewal {
     }
 
     public void recordSuccess() {
-        pauseAfterRefusalNanos = 0;
+        refusals.reset();
         hasWarned = false;
         guard.recordSuccess();
     }
@@ -78,8 +76,11 @@ public final class LoginRenewal {
         // A probe retries soon at a connection limit, because it has no connection. This login can wait.
         ReconnectPolicy policy = why.cause() == KnownProblem.NO_CONNECTION_LEFT ? ReconnectPolicy.LATER : retry;
         if (policy.needsOperatorAction()) {
-            refusedNanos = attemptNanos;
-            pauseAfterRefusalNanos = Math.clamp(2 * pauseAfterRefusalNanos, 2 * INTERVAL_NANOS, policy.maxDelayNanos());
+            refusals.recordFailure(
+                    attemptNanos,
+                    new Backoff.Pauses(
+                            Duration.ofNanos(2 * INTERVAL_NANOS),
+                            policy.pauses().longest()));
         }
         warnOnce(why.text());
     }

@@ -19,12 +19,11 @@ public enum ReconnectPolicy {
      */
     RARELY(Duration.ofSeconds(1), Duration.ofMinutes(15));
 
-    private final long firstNanos;
-    private final long longestNanos;
+    @SuppressWarnings("ImmutableEnumChecker") // a record of two durations
+    private final Backoff.Pauses pauses;
 
     ReconnectPolicy(Duration first, Duration longest) {
-        this.firstNanos = first.toNanos();
-        this.longestNanos = longest.toNanos();
+        this.pauses = new Backoff.Pauses(first, longest);
     }
 
     /**
@@ -35,11 +34,7 @@ public enum ReconnectPolicy {
         return this == LATER || this == RARELY;
     }
 
-    public long initialDelayNanos() {
-        return firstNanos;
-    }
-
-    public long maxDelayNanos() {
-        return longestNanos;
+    public Backoff.Pauses pauses() {
+        return pauses;
     }
 }

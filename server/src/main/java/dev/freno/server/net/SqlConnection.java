@@ -19,7 +19,7 @@ public class SqlConnection implements AutoCloseable {
     private final Statement statement;
     private final TimeLimitedDatabaseSocket socket;
     private final InetAddress address;
-    private final FailedStatementBackoff backoff = new FailedStatementBackoff();
+    private final RejectedStatements backoff = new RejectedStatements();
 
     /**
      * Wraps a JDBC connection that is already logged in.

@@ -4,12 +4,13 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
-import dev.freno.server.net.AbortedLoginBackoff;
+import dev.freno.server.net.Backoff;
 import dev.freno.server.net.FetchException;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlConnector;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.QueryResult;
+import dev.freno.server.net.ReconnectPolicy;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class ProxySqlAdmin {
     private final MySqlConnector login;
     private final ProxyResponseCache<ConnectionPoolTable> answer;
     private final TimeSource moments;
-    private final AbortedLoginBackoff abortedLogins = new AbortedLoginBackoff();
+    private final Backoff abortedLogins = new Backoff();
 
     /** The reason to report during the pause after an aborted login. Guarded by the lock of the response cache. */
     private String lastFailure = "";
@@ -67,19 +68,21 @@ final class ProxySqlAdmin {
 
     private ConnectionPoolTable queryPoolTable() throws FetchException {
         long beganNanos = moments.now().nanos();
-        if (!abortedLogins.isLoginDue(beganNanos)) {
+        if (!abortedLogins.isDue(beganNanos)) {
             throw new FetchException(lastFailure);
         }
         MySqlFailure failure;
         try (MySqlConnection connection = login.connectWithoutSessionSetup(address)) {
-            abortedLogins.recordSuccess();
+            abortedLogins.reset();
             return new ConnectionPoolTable(connection.query(ConnectionPoolTable.SQL, ConnectionPoolTable.MAX_ROWS));
         } catch (IOException e) {
             failure = MySqlFailure.of(e);
         } catch (SQLException e) {
             failure = MySqlFailure.of(e);
         }
-        abortedLogins.recordFailure(failure.retry(), beganNanos);
+        if (failure.retry() == ReconnectPolicy.RARELY) {
+            abortedLogins.recordFailure(beganNanos, ReconnectPolicy.RARELY.pauses());
+        }
         lastFailure = failure.detail();
         throw new FetchException(lastFailure);
     }

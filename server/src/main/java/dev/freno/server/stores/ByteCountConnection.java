@@ -49,7 +49,7 @@ final class ByteCountConnection implements ProbeListener {
                 server -> connect(connector, server),
                 services.threads(),
                 services.moments(),
-                new ProbeLoop.Backoff(services.random()),
+                services.random(),
                 false);
         services.threads().start("freno-count " + primary, loop);
         return loop;

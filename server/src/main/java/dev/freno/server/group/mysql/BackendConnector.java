@@ -5,6 +5,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
+import dev.freno.server.net.Backoff;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlConnector;
 import dev.freno.server.net.MySqlFailure;
@@ -51,8 +52,7 @@ final class BackendConnector {
     private final TimeSource moments;
     private @Nullable FutureTask<InetAddress> lookup;
     private @Nullable SQLException loginFailure;
-    private long refusedNanos;
-    private long backoffNanos;
+    private final Backoff backoff = new Backoff();
 
     /**
      * Validates the backend settings without connecting.
@@ -108,10 +108,10 @@ final class BackendConnector {
     private synchronized long beginConnectAttempt() throws SQLException {
         long now = nowNanos();
         if (loginFailure != null) {
-            if (now - refusedNanos < backoffNanos) {
+            if (!backoff.isDue(now)) {
                 throw loginFailure;
             }
-            refusedNanos = now;
+            backoff.restartPause(now);
         }
         return now;
     }
@@ -120,19 +120,17 @@ final class BackendConnector {
         ReconnectPolicy retry = error == null ? ReconnectPolicy.SOON : chooseBackoff(MySqlFailure.of(error));
         if (retry == ReconnectPolicy.SOON) {
             loginFailure = null;
-        } else if (loginFailure == null || beganNanos >= refusedNanos) {
+            backoff.reset();
+        } else if (!backoff.hasFailedSince(beganNanos + 1)) {
             if (loginFailure == null && retry != ReconnectPolicy.SLOWLY) {
                 LOG.warn(
                         "the {} refuses the login. It is tried again after {} s, and each time after twice as long, up to {}"
                                 + " min. A restart tries at once",
                         this,
-                        TimeUnit.NANOSECONDS.toSeconds(retry.initialDelayNanos()),
-                        TimeUnit.NANOSECONDS.toMinutes(retry.maxDelayNanos()));
+                        retry.pauses().first().toSeconds(),
+                        retry.pauses().longest().toMinutes());
             }
-            backoffNanos = loginFailure == null
-                    ? retry.initialDelayNanos()
-                    : Math.min(2 * backoffNanos, retry.maxDelayNanos());
-            refusedNanos = nowNanos();
+            backoff.recordFailure(nowNanos(), retry.pauses());
             loginFailure = error;
         }
     }

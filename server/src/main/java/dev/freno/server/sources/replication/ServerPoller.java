@@ -5,7 +5,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TextSanitizer;
-import dev.freno.server.net.AbortedLoginBackoff;
+import dev.freno.server.net.Backoff;
 import dev.freno.server.net.LoginRenewal;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.ServerLoginProvider;
@@ -38,6 +38,12 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration PAUSE_AFTER_TIMEOUT = Duration.ofSeconds(15);
+    /** Keeps refused logins from flooding a server's error log. */
+    private static final Backoff.Pauses AFTER_REFUSAL =
+            new Backoff.Pauses(Duration.ofMillis(500), Duration.ofSeconds(8));
+
+    private static final Backoff.Pauses AFTER_ABORT = ReconnectPolicy.RARELY.pauses();
+
     private static final int MAX_PARALLEL_POLLS = 32;
 
     private final DiscoveryLogin login;
@@ -83,10 +89,11 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         sessions.values().stream()
                 .filter(session -> !polledInRound.containsKey(session.address))
                 .forEach(Session::disconnect);
-        long nowNanos = moments.now().nanos();
+        // Removing a session soon after an aborted login would shorten its pauses.
+        long recentNanos = moments.now().nanos() - 2 * AFTER_ABORT.longest().toNanos();
         sessions.values()
-                .removeIf(session ->
-                        !polledInRound.containsKey(session.address) && !session.abortedLogins.hasRecentAbort(nowNanos));
+                .removeIf(session -> !polledInRound.containsKey(session.address)
+                        && !session.abortedLogins.hasFailedSince(recentNanos));
         polledInRound.clear();
     }
 
@@ -177,8 +184,8 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
 
     private final class Session {
         private final InstanceKey address;
-        private final RetryTimer nextLogin = new RetryTimer();
-        private final AbortedLoginBackoff abortedLogins = new AbortedLoginBackoff();
+        private final Backoff nextLogin = new Backoff();
+        private final Backoff abortedLogins = new Backoff();
         private @Nullable SqlConnection connection;
         private @Nullable LoginRenewal renewal;
         private @Nullable R report;
@@ -203,7 +210,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
         void poll() {
             hadReport = report != null;
             attemptStartNanos = moments.now().nanos();
-            boolean mayLogIn = nextLogin.isDue(attemptStartNanos) && abortedLogins.isLoginDue(attemptStartNanos);
+            boolean mayLogIn = nextLogin.isDue(attemptStartNanos) && abortedLogins.isDue(attemptStartNanos);
             boolean needsNewLogin = isRenewalDue || (report != null && report.lacksPrivilege());
             if (mayLogIn && needsNewLogin && connection != null && renewal != null) {
                 renewConnection(connection, renewal);
@@ -250,7 +257,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
             long loginNanos = moments.now().nanos();
             Secret password = readPassword();
             isRenewalDue = false;
-            nextLogin.postpone(loginNanos);
+            nextLogin.recordFailure(loginNanos, AFTER_REFUSAL);
             try {
                 SqlConnection opened = login.openConnection(address, TIMEOUT, moments);
                 if (renewal != null) {
@@ -260,7 +267,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
                 connection = opened;
                 renewal = new LoginRenewal(address, opened, password, loginNanos);
                 rejection = null;
-                abortedLogins.recordSuccess();
+                abortedLogins.reset();
                 return opened;
             } catch (DiscoveryLogin.LoginException refused) {
                 if (!refused.kind().isLoginRefused() || refused.retryPolicy() == ReconnectPolicy.RARELY) {
@@ -268,7 +275,9 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
                     // and an aborted login has its own, longer pauses.
                     nextLogin.reset();
                 }
-                abortedLogins.recordFailure(refused.retryPolicy(), attemptStartNanos);
+                if (refused.retryPolicy() == ReconnectPolicy.RARELY) {
+                    abortedLogins.recordFailure(attemptStartNanos, AFTER_ABORT);
+                }
                 boolean isRejected =
                         hasEverAnswered && refused.kind().isLoginRefused() && !refused.isAtConnectionLimit();
                 rejection = isRejected ? toFailure(refused.kind(), refused, rejection) : null;

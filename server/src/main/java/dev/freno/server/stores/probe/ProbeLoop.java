@@ -9,9 +9,7 @@ import dev.freno.server.net.TimeLimitedDatabaseSocket;
 import dev.freno.server.stores.probe.ProbeRequest.ProbeType;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -46,7 +44,7 @@ public final class ProbeLoop implements Runnable {
     private final ServerSettings.DatabaseConnector connector;
     private final ProbeThreads threads;
     private final TimeSource moments;
-    private final Backoff backoff;
+    private final ReconnectSchedule reconnects;
     /** Whether no host discovery would notice that the address has moved to another server. */
     private final boolean isStaticAddress;
 
@@ -102,14 +100,14 @@ public final class ProbeLoop implements Runnable {
             ServerSettings.DatabaseConnector connector,
             ProbeThreads threads,
             TimeSource moments,
-            Backoff backoff,
+            RandomGenerator random,
             boolean isStaticAddress) {
         this.server = server;
         this.store = store;
         this.connector = connector;
         this.threads = threads;
         this.moments = moments;
-        this.backoff = backoff;
+        this.reconnects = new ReconnectSchedule(random);
         this.isStaticAddress = isStaticAddress;
     }
 
@@ -183,7 +181,7 @@ public final class ProbeLoop implements Runnable {
                 hasCompletedRound = true;
                 hasFailed = false;
                 isRefused = false;
-                backoff.reset();
+                reconnects.reset();
             }
             long askedNanos = now();
             if (askedNanos < request.atNanos()) {
@@ -266,7 +264,7 @@ public final class ProbeLoop implements Runnable {
                 ? ReconnectPolicy.SLOWLY
                 : lost.retryPolicy();
         abandonSession();
-        connectNanos = backoff.nextRetryNanos(retry, beganNanos, now());
+        connectNanos = reconnects.nextRetryNanos(retry, beganNanos, now());
         hasFailed = true;
         isRefused = retry != ReconnectPolicy.SOON;
         store.onConnectionFailed(this, lost, beganNanos);
@@ -368,36 +366,5 @@ public final class ProbeLoop implements Runnable {
 
     private long now() {
         return moments.now().nanos();
-    }
-
-    /**
-     * Exponential backoff with jitter for connection attempts, kept separately for each kind of {@link ReconnectPolicy}. The wait
-     * counts from the start of the failed attempt, so an attempt that timed out is followed by the next one almost at
-     * once. Not thread-safe.
-     */
-    public static final class Backoff {
-        private final RandomGenerator random;
-        private final Map<ReconnectPolicy, Long> stepNanos = new EnumMap<>(ReconnectPolicy.class);
-
-        public Backoff(RandomGenerator random) {
-            this.random = random;
-        }
-
-        /** Returns the instant of the next connection attempt, given the start and the end of the failed one. */
-        long nextRetryNanos(ReconnectPolicy retry, long beganNanos, long nowNanos) {
-            long step = stepNanos.getOrDefault(retry, retry.initialDelayNanos());
-            stepNanos.put(retry, Math.min(2 * step, retry.maxDelayNanos()));
-            return Math.max(
-                    beganNanos + withJitter(step), nowNanos + withJitter(ReconnectPolicy.SOON.initialDelayNanos()));
-        }
-
-        /** Resets the backoff after a success, so that the next failure starts with the shortest wait. */
-        void reset() {
-            stepNanos.clear();
-        }
-
-        private long withJitter(long nanos) {
-            return nanos / 2 + random.nextLong(nanos / 2 + 1);
-        }
     }
 }

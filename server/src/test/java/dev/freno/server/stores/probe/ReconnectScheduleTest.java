@@ -3,21 +3,21 @@ package dev.freno.server.stores.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.net.ReconnectPolicy;
-import dev.freno.server.stores.probe.ProbeLoop.Backoff;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class BackoffTest {
+class ReconnectScheduleTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
-    private static final long FIRST = ReconnectPolicy.SOON.initialDelayNanos();
+    private static final long FIRST = ReconnectPolicy.SOON.pauses().first().toNanos();
 
-    private final Backoff backoff = new Backoff(new SplittableRandom(7));
+    private final ReconnectSchedule backoff = new ReconnectSchedule(new SplittableRandom(7));
 
     @Test
     void retryDelayDoublesUpToTheCapWithJitter() {
         for (long step = FIRST; step < 100 * SECOND; step *= 2) {
-            long bounded = Math.min(step, ReconnectPolicy.SOON.maxDelayNanos());
+            long bounded =
+                    Math.min(step, ReconnectPolicy.SOON.pauses().longest().toNanos());
             assertThat(backoff.nextRetryNanos(ReconnectPolicy.SOON, 0, 0)).isBetween(bounded / 2, bounded);
         }
     }
@@ -32,7 +32,7 @@ class BackoffTest {
 
     @Test
     void fastReconnectPolicyWaitsLessThanASecond() {
-        assertThat(ReconnectPolicy.SOON.maxDelayNanos()).isLessThan(SECOND);
+        assertThat(ReconnectPolicy.SOON.pauses().longest().toNanos()).isLessThan(SECOND);
     }
 
     @Test

@@ -11,17 +11,14 @@ import org.jspecify.annotations.Nullable;
  * back-off, the statement fails with its previous error without being sent; other statements are not affected. The
  * delay doubles with each failure. Confined to the thread of its connection.
  */
-final class FailedStatementBackoff {
-    static final long FIRST_NANOS = Duration.ofMillis(50).toNanos();
+final class RejectedStatements {
+    /** The pauses after an error that may be transient, such as a division by zero or a statement timeout. */
+    private static final Backoff.Pauses AFTER_TRANSIENT_ERROR =
+            new Backoff.Pauses(Duration.ofMillis(50), Duration.ofSeconds(5));
 
-    /** The longest back-off after an error that may be transient, such as a division by zero or a statement timeout. */
-    static final long LONGEST_NANOS = Duration.ofSeconds(5).toNanos();
-
-    /**
-     * The longest back-off after an error that an operator must fix: a syntax error, or a missing grant, table or
-     * function.
-     */
-    static final long LONGEST_WRONG_NANOS = Duration.ofMinutes(1).toNanos();
+    /** The pauses after an error that an operator must fix: a syntax error, or a missing grant, table or function. */
+    private static final Backoff.Pauses AFTER_LASTING_ERROR =
+            new Backoff.Pauses(Duration.ofMillis(50), Duration.ofMinutes(1));
 
     private static final String WRONG_STATES = "42";
     private static final String UNSUPPORTED = "0A000";
@@ -31,14 +28,14 @@ final class FailedStatementBackoff {
 
     private final Map<String, FailedStatement> refusals = new HashMap<>();
 
-    private record FailedStatement(SQLException error, long waitNanos, long untilNanos) {}
+    private record FailedStatement(SQLException error, Backoff backoff) {}
 
     /**
      * Rethrows an SQL statement's last error if the statement is still in its back-off period, so that it is not sent.
      */
     void throwIfBackingOff(String sql, long nowNanos) throws SQLException {
         FailedStatement last = refusals.get(sql);
-        if (last != null && nowNanos < last.untilNanos) {
+        if (last != null && !last.backoff.isDue(nowNanos)) {
             throw last.error;
         }
     }
@@ -48,8 +45,9 @@ final class FailedStatementBackoff {
             refusals.clear();
         }
         FailedStatement last = refusals.get(sql);
-        long wait = last == null ? FIRST_NANOS : Math.min(2 * last.waitNanos, maxBackoffNanos(error.getSQLState()));
-        refusals.put(sql, new FailedStatement(error, wait, nowNanos + wait));
+        Backoff backoff = last == null ? new Backoff() : last.backoff;
+        backoff.recordFailure(nowNanos, pausesAfter(error.getSQLState()));
+        refusals.put(sql, new FailedStatement(error, backoff));
     }
 
     void recordSuccess(String sql) {
@@ -64,8 +62,8 @@ final class FailedStatementBackoff {
         refusals.clear();
     }
 
-    private static long maxBackoffNanos(@Nullable String state) {
+    private static Backoff.Pauses pausesAfter(@Nullable String state) {
         boolean isWrong = state != null && (state.startsWith(WRONG_STATES) || state.equals(UNSUPPORTED));
-        return isWrong ? LONGEST_WRONG_NANOS : LONGEST_NANOS;
+        return isWrong ? AFTER_LASTING_ERROR : AFTER_TRANSIENT_ERROR;
     }
 }

@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FailedStatementBackoffTest {
+class RejectedStatementsTest {
     private static final long MILLI = 1_000_000;
 
-    private final FailedStatementBackoff refused = new FailedStatementBackoff();
+    private final RejectedStatements refused = new RejectedStatements();
     private long now;
 
     /** Returns how often a statement is actually sent that is requested every 50 ms and always fails. */
@@ -50,7 +50,7 @@ class FailedStatementBackoffTest {
         var _ = sent("a", "42601", Duration.ofMinutes(10));
         refused.recordSuccess("a");
         refused.recordFailure("a", new SQLException("no", "42601"), now);
-        refused.throwIfBackingOff("a", now + FailedStatementBackoff.FIRST_NANOS);
+        refused.throwIfBackingOff("a", now + 50 * MILLI);
     }
 
     /** An operator has corrected the mistake, and reloads the configuration. */

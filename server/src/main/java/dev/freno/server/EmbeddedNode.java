@@ -7,6 +7,7 @@ import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.EventPublisher;
 import dev.freno.server.group.EmbeddedSingleNodeGroup;
 import dev.freno.server.http.check.InProcessCheckApi;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.stores.NodeGroupEventDispatcher;
 import dev.freno.server.stores.check.IdleStoreSettings;
@@ -33,7 +34,7 @@ public final class EmbeddedNode implements AutoCloseable {
     private final ThrottlerComponents throttler;
     private final InProcessCheckApi checks;
 
-    private EmbeddedNode(EventPublisher events, boolean countsSessions) {
+    private EmbeddedNode(EventPublisher events, boolean countsSessions, ConnectionBudget connections) {
         FrenoServer.shortenDnsCaching();
         TimeSource moments = new FrenoServer.SystemTimeSource();
         Vertx vertx = FrenoServer.createVertx(1, moments, shutdown);
@@ -49,6 +50,7 @@ public final class EmbeddedNode implements AutoCloseable {
                         store -> StoreListener.combine(List.of()),
                         null,
                         countsSessions,
+                        connections,
                         events,
                         moments),
                 shutdown);
@@ -69,7 +71,18 @@ public final class EmbeddedNode implements AutoCloseable {
 
     /** Starts an embedded node that may also count the sessions of the primaries, as a service does for a capacity. */
     public static EmbeddedNode start(List<StoreConfig> stores, EventPublisher events, boolean countsSessions) {
-        EmbeddedNode node = new EmbeddedNode(events, countsSessions);
+        return start(
+                stores,
+                new EmbeddedNode(
+                        events, countsSessions, ConnectionBudget.forCommand(new FrenoServer.SystemTimeSource())));
+    }
+
+    /** Starts the embedded node of a job, whose own logins count towards the same budget. */
+    public static EmbeddedNode start(List<StoreConfig> stores, EventPublisher events, ConnectionBudget connections) {
+        return start(stores, new EmbeddedNode(events, /* countsSessions= */ false, connections));
+    }
+
+    private static EmbeddedNode start(List<StoreConfig> stores, EmbeddedNode node) {
         try {
             node.throttler.running().start(stores);
             node.throttler.inventory().start();

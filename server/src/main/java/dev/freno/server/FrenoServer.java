@@ -22,6 +22,7 @@ import dev.freno.server.http.HttpApi;
 import dev.freno.server.http.HttpLimits;
 import dev.freno.server.http.check.FastCheckTransport;
 import dev.freno.server.http.wire.NodeComponents;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.HostNameResolver;
 import dev.freno.server.net.MySqlSessions;
 import dev.freno.server.net.UnhandledErrorLogger;
@@ -136,6 +137,7 @@ public final class FrenoServer implements AutoCloseable {
                         features::createStoreListener,
                         config.knownServersDirectory(),
                         /* countsSessions= */ true,
+                        ConnectionBudget.forService(moments),
                         events,
                         moments),
                 shutdown);

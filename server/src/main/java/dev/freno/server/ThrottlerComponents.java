@@ -4,6 +4,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.counters.NodeCounters;
 import dev.freno.server.events.EventPublisher;
 import dev.freno.server.group.Group;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.sources.HostDiscoveryFactory;
 import dev.freno.server.sources.HostInventory;
@@ -65,6 +66,7 @@ record ThrottlerComponents(
             Function<LiveStore, StoreListener> listeners,
             @Nullable Path knownServersDirectory,
             boolean countsSessions,
+            ConnectionBudget connections,
             EventPublisher events,
             TimeSource moments) {}
 
@@ -76,7 +78,7 @@ record ThrottlerComponents(
         NodeCounters counters = shutdown.add("counters", new NodeCounters(stores, checker, node.group(), moments));
 
         HttpFetcher fetcher = shutdown.add("host checks", new HttpFetcher(node.vertx()));
-        ProbeThreads threads = shutdown.add("threads that ask servers", new ProbeThreads(moments));
+        ProbeThreads threads = shutdown.add("threads that ask servers", new ProbeThreads(moments, node.connections()));
         ScheduledExecutorService background = RunningStores.newTimerThread();
         HostInventory inventory = shutdown.add("inventory", new HostInventory(node.events(), moments, RANDOM));
         NodeGroupEventDispatcher groupToStores = node.groupToStores();
@@ -89,12 +91,13 @@ record ThrottlerComponents(
                         node.dormancy(),
                         inventory,
                         shutdown.add(
-                                        "host sources",
-                                        new HostDiscoveryFactory(
-                                                node.vertx(),
-                                                moments,
-                                                node.knownServersDirectory(),
-                                                node.group()::rules))::create,
+                                "host sources",
+                                new HostDiscoveryFactory(
+                                        node.vertx(),
+                                        moments,
+                                        node.connections(),
+                                        node.knownServersDirectory(),
+                                        node.group()::rules))::create,
                         groupToStores,
                         new RunningStore.SharedServices(
                                 threads,

@@ -6,6 +6,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.sources.HostDiscoverySource;
 import dev.freno.server.sources.replication.KnownClusterFile;
 import dev.freno.server.sources.replication.ReplicationDiscovery;
@@ -110,6 +111,11 @@ final class SimulatedPods implements SimulatedInventory {
     @Override
     public HostDiscoverySource startDiscovery(
             HostDiscoverySettings settings, Supplier<Rules> rules, TimeSource moments) {
-        return new ReplicationDiscovery((HostDiscoverySettings.Replication) settings, knownServers, rules, moments);
+        return new ReplicationDiscovery(
+                (HostDiscoverySettings.Replication) settings,
+                knownServers,
+                rules,
+                ConnectionBudget.forService(moments),
+                moments);
     }
 }

@@ -19,11 +19,13 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.watch.PrimaryCheck;
+import dev.freno.cli.watch.SeededStore;
 import dev.freno.client.Answer;
 import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;
 import dev.freno.client.ThrottleListener;
 import dev.freno.client.Throttler;
+import dev.freno.server.net.ConnectionBudget;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,6 +51,7 @@ public final class ChangeRun {
     private final JobIdentity identity;
     private final long commandStartNanos;
     private final OutputSettings output;
+    private final ConnectionBudget.Share connections;
     private final RunLog log;
     private final ProgressPrinter view;
     private final RunTracker tracker;
@@ -105,6 +108,7 @@ public final class ChangeRun {
         this.identity = JobIdentity.of(change);
         this.database = new Database(url.withSessionName(isDryRun ? "freno dry run" : identity.sessionName()));
         this.dryRunRows = isDryRun ? RowTotals.NONE : null;
+        this.connections = SeededStore.shareOfJob(database);
         this.output = output;
         this.log = new RunLog(output.terminal(), output.isQuiet(), runClock::epochMillis);
         this.view = new ProgressPrinter(log);
@@ -213,7 +217,8 @@ public final class ChangeRun {
 
         ChangeSettings.ThrottleOptions guard = change.throttling();
         if (guard.service() == null) {
-            try (WatchedDatabase node = WatchedDatabase.start(database, session, guard, view::printLine)) {
+            try (WatchedDatabase node =
+                    WatchedDatabase.start(database, session, connections.budget(), guard, view::printLine)) {
                 if (!output.isQuiet()) {
                     FrenoService.noteUnaskedService(System.getenv()).ifPresent(view::printLine);
                 }
@@ -258,7 +263,7 @@ public final class ChangeRun {
         JobDatabase target = JobDatabase.of(database);
         schema = target.sessionKind().readCurrentSchema(session);
         try (ProgressTimer timer = new ProgressTimer(view, tracker);
-                JobSessions sessions = target.createSessions(change.timing(), CLOCK);
+                JobSessions sessions = target.createSessions(change.timing(), connections, CLOCK);
                 Watcher watcher = new Watcher(sessions, change.timing().statementTimeout(), CLOCK, view::printLine)) {
             sessions.adopt(session);
             watcher.start();

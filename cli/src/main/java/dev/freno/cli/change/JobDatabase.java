@@ -8,6 +8,7 @@ import dev.freno.change.upkeep.MySqlUpkeep;
 import dev.freno.change.upkeep.PostgreSqlUpkeep;
 import dev.freno.change.upkeep.Upkeep;
 import dev.freno.cli.login.Database;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.MySqlSessionId;
 import dev.freno.server.net.MySqlSessions;
 import dev.freno.server.net.PostgresSessions;
@@ -36,9 +37,10 @@ record JobDatabase(Database database, SessionKind sessionKind, Upkeep upkeep, Se
         };
     }
 
-    JobSessions createSessions(ChangeSettings.TimingOptions timing, LongSupplier clock) {
+    JobSessions createSessions(
+            ChangeSettings.TimingOptions timing, ConnectionBudget.Share connections, LongSupplier clock) {
         return new JobSessions(
-                database::connect,
+                () -> connections.call(database::connect),
                 sessionKind,
                 database.url().sessionComment(),
                 timing.statementTimeout(),

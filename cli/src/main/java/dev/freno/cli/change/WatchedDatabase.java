@@ -12,6 +12,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.EmbeddedNode;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.stores.probe.AuroraReaders;
 import dev.freno.server.stores.report.StoreReport;
@@ -62,7 +63,11 @@ final class WatchedDatabase implements AutoCloseable {
     private volatile boolean hasReplicas;
 
     private WatchedDatabase(
-            Database database, Connection session, ChangeSettings.ThrottleOptions options, Consumer<String> print)
+            Database database,
+            Connection session,
+            ConnectionBudget connections,
+            ChangeSettings.ThrottleOptions options,
+            Consumer<String> print)
             throws SQLException {
         this.database = database;
         this.options = options;
@@ -76,7 +81,7 @@ final class WatchedDatabase implements AutoCloseable {
         // The lag of Aurora's readers does not depend on any position.
         this.config = seededStore.storeConfigForJob(
                 options.maxBusy(), canReadPosition || AuroraReaders.Engine.MYSQL.isAurora(session));
-        this.node = EmbeddedNode.start(List.of(config), this::onEvent);
+        this.node = EmbeddedNode.start(List.of(config), this::onEvent, connections);
     }
 
     /**
@@ -87,9 +92,13 @@ final class WatchedDatabase implements AutoCloseable {
      * @throws IOException if the server is no primary, or some replica cannot be watched
      */
     static WatchedDatabase start(
-            Database database, Connection session, ChangeSettings.ThrottleOptions options, Consumer<String> print)
+            Database database,
+            Connection session,
+            ConnectionBudget connections,
+            ChangeSettings.ThrottleOptions options,
+            Consumer<String> print)
             throws SQLException, IOException {
-        WatchedDatabase watched = new WatchedDatabase(database, session, options, print);
+        WatchedDatabase watched = new WatchedDatabase(database, session, connections, options, print);
         try {
             watched.verifyServers(session);
             return watched;

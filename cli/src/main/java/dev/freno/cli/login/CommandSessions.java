@@ -3,14 +3,18 @@ package dev.freno.cli.login;
 import dev.freno.change.sql.Sql;
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.server.config.Secret;
+import dev.freno.server.net.ConnectionBudget;
+import dev.freno.server.net.LoginTimeout;
 import dev.freno.server.net.MySqlSessions;
 import dev.freno.server.net.PostgresSessions;
 import dev.freno.server.net.ServerLogin;
 import dev.freno.server.net.ServerLogin.ClearTextPassword;
 import dev.freno.server.net.SessionRequest;
+import dev.freno.server.net.SqlConnection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -30,7 +34,15 @@ import org.jspecify.annotations.Nullable;
  * that login. The probes of the command's node get the same login.
  */
 final class CommandSessions {
+    /** The time limit for the TCP connection. */
     private static final Duration DEFAULT_CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The time limit for a login if the address sets the timeout to 0. */
+    private static final Duration LONGEST_LOGIN = Duration.ofDays(1);
+
+    /** The options of PostgreSQL's JDBC driver that replace {@code connect_timeout} during the login. */
+    private static final Set<String> POSTGRES_DRIVER_TIMEOUTS =
+            Set.of("loginTimeout", "socketTimeout", "sslResponseTimeout");
 
     /**
      * Resets the MySQL session variables that could make a job go wrong without an error.
@@ -79,7 +91,8 @@ final class CommandSessions {
                 targetAddress(server),
                 new TlsFiles(server).load(),
                 allowsClearText ? ClearTextPassword.ALLOWED : ClearTextPassword.ONLY_TO_PROTECTED_MARIADB,
-                options);
+                options,
+                loginTimeout(server));
     }
 
     /** Returns the Unix socket or the {@code hostaddr} of a server; null to connect to its host and port. */
@@ -104,7 +117,7 @@ final class CommandSessions {
         try {
             return server.kind() == DatabaseProduct.MYSQL ? openMySql(server, login) : openPostgres(server, login);
         } catch (SQLException refused) {
-            throw ProtectionErrors.clarify(refused, server);
+            throw ProtectionErrors.clarify(clarifyTimeout(refused, server, login), server);
         } catch (IOException unreachable) {
             throw new SQLNonTransientConnectionException(
                     "cannot connect to " + (server.socket() == null ? server.server() + ": " : "")
@@ -115,10 +128,32 @@ final class CommandSessions {
         }
     }
 
-    /** @param unit the unit of the driver's option {@code connectTimeout} */
-    private static Duration connectTimeout(DatabaseUrl server, Duration unit) {
+    /** Returns the address's timeout for connecting, in which zero means none. */
+    private static Duration connectTimeout(DatabaseUrl server, Duration byDefault) {
         String timeout = server.setting("connectTimeout");
-        return timeout.isEmpty() ? DEFAULT_CONNECT_TIMEOUT : unit.multipliedBy(Long.parseLong(timeout));
+        Duration unit = server.kind() == DatabaseProduct.MYSQL ? Duration.ofMillis(1) : Duration.ofSeconds(1);
+        return timeout.isEmpty() ? byDefault : unit.multipliedBy(Long.parseLong(timeout));
+    }
+
+    private static LoginTimeout loginTimeout(DatabaseUrl server) {
+        Duration timeout = connectTimeout(server, LoginTimeout.DEFAULT);
+        String option = server.kind() == DatabaseProduct.MYSQL ? "connect-timeout" : "connect_timeout";
+        return new LoginTimeout(
+                timeout.isZero() || timeout.compareTo(LONGEST_LOGIN) > 0 ? LONGEST_LOGIN : timeout,
+                option + " in the address");
+    }
+
+    /** The drivers report only "Read timed out" or "The connection attempt failed". */
+    private static SQLException clarifyTimeout(SQLException refused, DatabaseUrl server, ServerLogin login) {
+        SocketTimeoutException timeout = SqlConnection.findCause(refused, SocketTimeoutException.class);
+        boolean hasDriverTimeout = server.kind() == DatabaseProduct.POSTGRESQL
+                && POSTGRES_DRIVER_TIMEOUTS.stream()
+                        .anyMatch(name -> !server.setting(name).isEmpty());
+        if (timeout == null || timeout instanceof ConnectionBudget.ExhaustedException || hasDriverTimeout) {
+            return refused;
+        }
+        return new SQLException(
+                login.timeout().describeExpiry(login.timeout().duration()), refused.getSQLState(), timeout);
     }
 
     private static Connection openMySql(DatabaseUrl server, ServerLogin login) throws IOException, SQLException {
@@ -131,7 +166,7 @@ final class CommandSessions {
         Connection connection;
         try {
             connection = MySqlSessions.open(new SessionRequest(
-                    server.server(), login, database, options, connectTimeout(server, Duration.ofMillis(1))));
+                    server.server(), login, database, options, connectTimeout(server, DEFAULT_CONNECT_TIMEOUT)));
         } catch (SQLException refused) {
             throw clarifyPluginError(refused, server);
         }
@@ -167,9 +202,12 @@ final class CommandSessions {
     }
 
     private static Connection openPostgres(DatabaseUrl server, ServerLogin login) throws IOException, SQLException {
-        Duration connectTimeout = connectTimeout(server, Duration.ofSeconds(1));
+        Duration connectTimeout = connectTimeout(server, DEFAULT_CONNECT_TIMEOUT);
         Map<String, String> options = new HashMap<>();
-        options.put("connectTimeout", Long.toString(connectTimeout.toSeconds()));
+
+        options.put("connectTimeout", Long.toString(login.timeout().duration().toSeconds()));
+        options.put(
+                "sslResponseTimeout", Long.toString(login.timeout().duration().toMillis()));
         options.put("ApplicationName", server.applicationName());
         // Use no named prepared statements, because behind a pooler the next transaction may get another backend.
         options.put("prepareThreshold", "0");

@@ -2,9 +2,9 @@ package dev.freno.cli.login;
 
 import dev.freno.cli.login.DatabaseUrl.DatabaseProduct;
 import dev.freno.server.net.DatabaseSocket;
+import dev.freno.server.net.HostNameResolver;
 import dev.freno.server.net.MySqlGreeting;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
@@ -41,8 +41,7 @@ final class WrongServerKind {
             socket.connect(
                     target != null
                             ? target
-                            : new InetSocketAddress(
-                                    server.server().host(), server.server().port()),
+                            : HostNameResolver.resolveAll(server.server()).getFirst(),
                     TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             if (expectsMySql

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * server's status as a probe does, and {@link ReportedRoles} decides.
  */
 public final class PrimaryCheck {
-    /** The time limit for a login, and for each query. */
+    /** The time limit for a TCP connection, and for each query. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** The most replication sources to which the check logs in, to follow the channels of one server upwards. */

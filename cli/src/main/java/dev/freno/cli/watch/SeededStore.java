@@ -6,9 +6,11 @@ import dev.freno.core.rules.Rules;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.TurnSettings;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.FrenoServer;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.replication.KnownClusterFile;
 import dev.freno.server.sources.replication.ReplicationDiscovery;
@@ -32,6 +34,13 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
     /** Returns the key of the service's store, which is named after the database. */
     public StoreKey storeKey() {
         return new StoreKey(database.url().kind().storeType(), database.url().database());
+    }
+
+    /** Creates the budget that a job shares with its store, and returns the share of the job's own sessions. */
+    public static ConnectionBudget.Share shareOfJob(Database database) {
+        StoreKey store = new StoreKey(database.url().kind().storeType(), JOB_STORE);
+        return ConnectionBudget.forCommand(new FrenoServer.SystemTimeSource())
+                .shareOf(store.toString(), ConnectionBudget.Purpose.JOB);
     }
 
     /**
@@ -106,11 +115,13 @@ public record SeededStore(Database database, List<InstanceKey> seeds, ReplicaWat
 
     /** Runs one round of the store's discovery. Blocks for some seconds if a server does not answer. */
     public ReplicationFindings discoverOnce() {
+        TimeSource moments = new FrenoServer.SystemTimeSource();
         ReplicationDiscovery discovery = new ReplicationDiscovery(
                 (HostDiscoverySettings.Replication) storeConfig().source(),
                 new KnownClusterFile(null, storeKey()),
                 () -> Rules.NONE,
-                new FrenoServer.SystemTimeSource());
+                ConnectionBudget.forCommand(moments),
+                moments);
         try {
             return Objects.requireNonNull(
                     discovery.fetchHosts(discovery.fetchTimeout()).findings());

@@ -15,6 +15,7 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.watch.PrimaryCheck;
 import dev.freno.cli.watch.Replicas;
+import dev.freno.cli.watch.SeededStore;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
@@ -144,7 +145,13 @@ class DatabaseIT {
             try (Connection session = sessions.open()) {
                 String named = "select count(*) from pg_stat_activity where application_name <> '' and pid = "
                         + Sql.queryString(session, "SELECT pg_backend_pid()");
-                WatchedDatabase.start(database, session, watching(), _ -> {}).close();
+                WatchedDatabase.start(
+                                database,
+                                session,
+                                SeededStore.shareOfJob(database).budget(),
+                                watching(),
+                                _ -> {})
+                        .close();
                 assertThat(lab.primary().queryLong(named)).isZero();
 
                 session.setAutoCommit(false);
@@ -284,7 +291,7 @@ class DatabaseIT {
         Database database = job(lab.primary().address(), "?application_name=watcher");
         String connected = "select count(*) from pg_stat_activity where application_name = 'watcher'";
         AtomicLong clock = new AtomicLong();
-        try (JobSessions sessions = JobDatabase.of(database).createSessions(ServerRolesIT.PACE, clock::get);
+        try (JobSessions sessions = WatchedSessions.createSessions(database, clock::get);
                 Watcher watcher = new Watcher(sessions, Duration.ZERO, clock::get, _ -> {});
                 Connection session = sessions.open()) {
             session.setAutoCommit(false);
@@ -311,8 +318,8 @@ class DatabaseIT {
     void statementThatCannotBeCancelledLosesItsConnectionAfterTenSeconds() throws SQLException {
         AtomicLong clock = new AtomicLong();
         List<String> warnings = new CopyOnWriteArrayList<>();
-        try (JobSessions sessions = JobDatabase.of(job(lab.primary().address(), ""))
-                        .createSessions(ServerRolesIT.PACE, clock::get);
+        try (JobSessions sessions =
+                        WatchedSessions.createSessions(job(lab.primary().address(), ""), clock::get);
                 Watcher watcher = new Watcher(sessions, Duration.ZERO, clock::get, warnings::add);
                 Connection session = sessions.open()) {
             lab.primary().execute("alter role job connection limit 1");
@@ -351,8 +358,8 @@ class DatabaseIT {
     void onlyALongCommitIsReportedAsWaitingForASynchronousStandby() throws Exception {
         AtomicLong clock = new AtomicLong();
         List<String> warnings = new ArrayList<>();
-        try (JobSessions sessions = JobDatabase.of(job(lab.primary().address(), ""))
-                        .createSessions(ServerRolesIT.PACE, clock::get);
+        try (JobSessions sessions =
+                        WatchedSessions.createSessions(job(lab.primary().address(), ""), clock::get);
                 Watcher watcher = new Watcher(sessions, Duration.ZERO, clock::get, warnings::add);
                 Connection count = sessions.open();
                 Connection writer = sessions.open()) {
@@ -494,7 +501,9 @@ class DatabaseIT {
                         + lab.certificates().orElseThrow().authority());
         List<String> lines = new CopyOnWriteArrayList<>();
         try (Connection session = database.connect()) {
-            WatchedDatabase.start(database, session, watching(), lines::add).close();
+            WatchedDatabase.start(
+                            database, session, SeededStore.shareOfJob(database).budget(), watching(), lines::add)
+                    .close();
         }
         assertThat(lines).hasSize(2).last().asString().startsWith("Watching replica ");
     }

@@ -120,7 +120,12 @@ class ServerRolesIT {
 
         Watcher(Database database) throws IOException, SQLException {
             try (Connection session = database.connect()) {
-                watched = WatchedDatabase.start(database, session, watching(List.of(), List.of()), lines::add);
+                watched = WatchedDatabase.start(
+                        database,
+                        session,
+                        SeededStore.shareOfJob(database).budget(),
+                        watching(List.of(), List.of()),
+                        lines::add);
             }
         }
 

@@ -3,7 +3,9 @@ package dev.freno.cli.change;
 import dev.freno.change.session.JobSessions;
 import dev.freno.change.watch.Watcher;
 import dev.freno.cli.login.Database;
+import dev.freno.cli.watch.SeededStore;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** The sessions of a run, together with their running watcher. */
 record WatchedSessions(JobSessions sessions, Watcher watcher) implements AutoCloseable {
@@ -15,7 +17,11 @@ record WatchedSessions(JobSessions sessions, Watcher watcher) implements AutoClo
     }
 
     static JobSessions withoutWatcher(Database database) {
-        return JobDatabase.of(database).createSessions(ServerRolesIT.PACE, System::nanoTime);
+        return createSessions(database, System::nanoTime);
+    }
+
+    static JobSessions createSessions(Database database, LongSupplier clock) {
+        return JobDatabase.of(database).createSessions(ServerRolesIT.PACE, SeededStore.shareOfJob(database), clock);
     }
 
     @Override

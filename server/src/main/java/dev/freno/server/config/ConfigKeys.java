@@ -109,7 +109,7 @@ public final class ConfigKeys {
                 ProbeIntervalMillis | integer, 1–60000 | 50 | rare | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#queries)
                 MaxProbeMillis | integer, 0–60000 | 500 | rare | probe interval for hosts whose lag is [far below the threshold](databases.md#queries); 0 turns this slower probing off
                 DormantProbeMillis | integer, 0–300000 | 0 | rare | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
-                ProbeDeadlineMillis | integer, 1–60000 | 1000 | rare | timeout for connecting to a host, and for each query
+                ProbeDeadlineMillis | integer, 1–60000 | 1000 | rare | timeout for connecting to a host, and for each query. A [login](databases.md#logins-that-are-slow-or-hang) gets at least 12 s
                 CacheMillis | integer, 0–86400000 | 0 | original, rare | how long the result of a successful probe is reused. A lag that is measured by position or heartbeat is not reused once it may have grown past the threshold
                 FreshnessMillis | integer, 1–86400000 | | guards, rare | age at which a value becomes stale, so that checks \
                 are refused. By default 4 × `ProbeIntervalMillis` + 1000, plus `MaxProbeMillis` for a lag. freno adds \

@@ -126,8 +126,10 @@ public sealed interface HostDiscoverySettings {
          * The settings of the store that this discovery uses, too. A reload that changes them restarts the discovery.
          *
          * @param database the login
+         * @param probeDeadline the time limit for each query of a probe
          */
-        public record Store(StoreKey key, StoreKind.DatabaseSettings database, List<String> ignoredHosts) {
+        public record Store(
+                StoreKey key, StoreKind.DatabaseSettings database, List<String> ignoredHosts, Duration probeDeadline) {
             public boolean ignoresHost(InstanceKey host) {
                 return StoreConfig.matchesIgnoredHost(ignoredHosts, host);
             }

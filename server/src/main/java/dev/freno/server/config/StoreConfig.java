@@ -44,8 +44,8 @@ public record StoreConfig(
         httpMetrics = Map.copyOf(httpMetrics);
         features = List.copyOf(features);
         if (source instanceof HostDiscoverySettings.Replication replication) {
-            source = replication.forStore(
-                    new HostDiscoverySettings.Replication.Store(spec.key(), kind.withoutMetrics(), ignoredHosts));
+            source = replication.forStore(new HostDiscoverySettings.Replication.Store(
+                    spec.key(), kind.withoutMetrics(), ignoredHosts, probe.deadline()));
         }
     }
 

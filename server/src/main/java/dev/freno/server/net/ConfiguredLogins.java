@@ -28,10 +28,16 @@ public final class ConfiguredLogins {
      *
      * @throws IllegalArgumentException naming the CA file, if that file cannot be used
      */
-    static ServerLoginProvider forMySql(String user, Secret password, TlsSettings tls) {
+    static ServerLoginProvider forMySql(MySqlConnector.Account account, LoginTimeout timeout) {
         try {
             // Without TLS, the first login of a caching_sha2_password account needs the server's RSA key.
-            ServerLogin login = buildLogin(user, password, tls, null, Map.of("allowPublicKeyRetrieval", "true"));
+            ServerLogin login = buildLogin(
+                    account.user(),
+                    account.password(),
+                    account.tls(),
+                    null,
+                    Map.of("allowPublicKeyRetrieval", "true"),
+                    timeout);
             return _ -> login;
         } catch (PemException unusable) {
             throw new IllegalArgumentException(unusable.getMessage(), unusable);
@@ -43,7 +49,7 @@ public final class ConfiguredLogins {
         return _ -> {
             try {
                 KeyManager clientKey = tls.trustedCaFile() == null ? null : findDefaultClientCertificate();
-                return buildLogin(user, password, tls, clientKey, Map.of());
+                return buildLogin(user, password, tls, clientKey, Map.of(), LoginTimeout.OF_STORE);
             } catch (PemException unusable) {
                 throw new IOException(unusable.getMessage(), unusable);
             }
@@ -59,7 +65,12 @@ public final class ConfiguredLogins {
     }
 
     private static ServerLogin buildLogin(
-            String user, Secret password, TlsSettings tls, @Nullable KeyManager clientKey, Map<String, String> options)
+            String user,
+            Secret password,
+            TlsSettings tls,
+            @Nullable KeyManager clientKey,
+            Map<String, String> options,
+            LoginTimeout timeout)
             throws PemException {
         return new ServerLogin(
                 user,
@@ -67,7 +78,8 @@ public final class ConfiguredLogins {
                 null,
                 new LoginTls(tls.mode(), false, createTrustManager(tls), clientKey, List.of(), true),
                 tls.mode() == TlsSettings.Mode.VERIFY_FULL ? ClearTextPassword.ALLOWED : ClearTextPassword.REFUSED,
-                options);
+                options,
+                timeout);
     }
 
     private static TrustManager createTrustManager(TlsSettings tls) throws PemException {

@@ -6,17 +6,31 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A socket that can also connect to a {@link UnixDomainSocketAddress}. The JDBC drivers need a {@link Socket}, and the
  * JDK offers Unix sockets only as channels. Of the socket options, only the read timeout applies to a Unix socket.
+ *
+ * <p>If the socket has a {@link ConnectionPlace}, {@link #close} only ends its use, and the place closes it later.
  */
 public class DatabaseSocket extends Socket {
+    private static final int KEEP_ALIVE_SECONDS = 2;
+    private static final int KEEP_ALIVE_PROBES = 5;
+    private static final int DISCARDED_BYTES = 4096;
     /** The Unix socket connection; null for TCP, and until the socket is connected. */
     private volatile @Nullable UnixConnection unix;
+
+    private volatile @Nullable ConnectionPlace place;
+    private volatile boolean hasReceivedData;
+    private volatile boolean isResponseOverdue;
+    private volatile boolean hasServerClosed;
 
     @Override
     public void connect(SocketAddress server, int millis) throws IOException {
@@ -39,10 +53,6 @@ public class DatabaseSocket extends Socket {
 
     @Override
     public InputStream getInputStream() throws IOException {
-        UnixConnection connection = unix;
-        if (connection == null) {
-            return super.getInputStream();
-        }
         return new InputStream() {
             @Override
             public int read() throws IOException {
@@ -52,7 +62,25 @@ public class DatabaseSocket extends Socket {
 
             @Override
             public int read(byte[] bytes, int offset, int length) throws IOException {
-                return connection.read(ByteBuffer.wrap(bytes, offset, length), getSoTimeout());
+                ConnectionPlace held = place;
+                if (held != null && held.isGivenUp()) {
+                    throw new SocketException("Socket closed");
+                }
+                try {
+                    int count = readFromServer(bytes, offset, length);
+                    isResponseOverdue = false;
+                    hasReceivedData |= count > 0;
+                    hasServerClosed = count < 0;
+                    return count;
+                } catch (SocketTimeoutException late) {
+                    isResponseOverdue = true;
+                    throw late;
+                }
+            }
+
+            @Override
+            public int available() throws IOException {
+                return unix == null ? DatabaseSocket.super.getInputStream().available() : 0;
             }
 
             @Override
@@ -60,6 +88,13 @@ public class DatabaseSocket extends Socket {
                 DatabaseSocket.this.close();
             }
         };
+    }
+
+    private int readFromServer(byte[] bytes, int offset, int length) throws IOException {
+        UnixConnection connection = unix;
+        return connection == null
+                ? super.getInputStream().read(bytes, offset, length)
+                : connection.read(ByteBuffer.wrap(bytes, offset, length), getSoTimeout());
     }
 
     @Override
@@ -87,40 +122,95 @@ public class DatabaseSocket extends Socket {
     }
 
     /**
-     * Shuts down the output of a TCP socket. Does nothing on a Unix socket, which is harmless because the JDBC drivers
-     * call this method only right before {@link #close}.
+     * Shuts down the output of a TCP socket, unless the socket's place must decide when to do that. Doing nothing is
+     * harmless, because the JDBC drivers call this method only right before {@link #close}.
      */
     @Override
     public void shutdownOutput() throws IOException {
-        if (unix == null) {
+        if (unix == null && !(place != null && isResponseOverdue)) {
             super.shutdownOutput();
         }
     }
 
-    /**
-     * Shuts down the input of a TCP socket. Does nothing on a Unix socket, which is harmless because the JDBC drivers
-     * call this method only right before {@link #close}.
-     */
+    /** Shuts down the input of a TCP socket, unless the socket's place needs it to notice the server's end. */
     @Override
     public void shutdownInput() throws IOException {
-        if (unix == null) {
+        if (unix == null && place == null) {
             super.shutdownInput();
         }
     }
 
-    /** Closes a socket that is being discarded, for which a failure to close does not matter. */
-    final void closeQuietly() {
-        try {
-            close();
-        } catch (IOException alreadyBroken) {
-            // The caller reports the error because of which it discards the socket.
+    /** Makes the socket count towards a {@link ConnectionBudget}. Call this method before {@link #connect}. */
+    final void assignPlace(ConnectionPlace taken) {
+        place = taken;
+    }
+
+    /** Records that the database login has completed. */
+    void markLoggedIn() {
+        ConnectionPlace held = place;
+        if (held != null && !held.recordLogin()) {
+            place = null;
+        }
+    }
+
+    final @Nullable ConnectionPlace place() {
+        return place;
+    }
+
+    final boolean hasReceivedData() {
+        return hasReceivedData;
+    }
+
+    /** Returns whether the last read has timed out. */
+    final boolean isResponseOverdue() {
+        return isResponseOverdue;
+    }
+
+    final boolean hasServerClosed() {
+        return hasServerClosed;
+    }
+
+    /** Makes a waiting read fail within seconds if the server's machine is gone, or its address has moved to another one. */
+    final void detectDeadPeer() throws IOException {
+        if (unix == null && supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
+            setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEP_ALIVE_SECONDS);
+            setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEP_ALIVE_SECONDS);
+            setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEP_ALIVE_PROBES);
+            setKeepAlive(true);
+        }
+    }
+
+    /** Waits for data from the server, and discards it. Returns false if the server has closed the connection. */
+    final boolean discardData(Duration limit) throws IOException {
+        super.setSoTimeout(Math.toIntExact(limit.toMillis()));
+        return readFromServer(new byte[DISCARDED_BYTES], 0, DISCARDED_BYTES) >= 0;
+    }
+
+    /** Sends the end of the stream, at which a server ends the session. */
+    final void halfClose() throws IOException {
+        UnixConnection connection = unix;
+        if (connection != null) {
+            connection.shutdownOutput();
+        } else if (!isOutputShutdown()) {
+            super.shutdownOutput();
         }
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
+        ConnectionPlace held = place;
+        if (held == null) {
+            closeAtOnce();
+        } else {
+            held.giveUp();
+        }
+    }
+
+    final void closeAtOnce() {
         try (UnixConnection _ = unix) {
             super.close();
+        } catch (IOException alreadyBroken) {
+            // The socket is unusable either way.
         }
     }
 }

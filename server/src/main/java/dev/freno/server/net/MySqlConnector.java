@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens a node's sessions on MySQL servers through {@link MySqlSessions}, and limits the time and size of each response.
  *
- * <p>Immutable and thread-safe. Each step blocks for at most the time limit, except for name resolution.
+ * <p>Immutable and thread-safe. Each step blocks for at most the time limit, except for name resolution and the login.
  */
 public final class MySqlConnector {
     private final Account account;
@@ -41,11 +41,11 @@ public final class MySqlConnector {
      * @throws IllegalArgumentException naming the CA file, if that file cannot be used
      */
     public MySqlConnector(Account account, Duration limit, int maxAnswerBytes, TimeSource moments) {
-        this(account, null, limit, maxAnswerBytes, moments);
+        this(account, ConfiguredLogins.forMySql(account, LoginTimeout.LIKE_A_QUERY), limit, maxAnswerBytes, moments);
     }
 
     /**
-     * Prepares MySQL logins whose credentials may differ from server to server, without connecting yet.
+     * Prepares the logins of a store, which may be slow and may differ from server to server, without connecting yet.
      *
      * @param logins replace the user, the password and the TLS settings of the account; null to use the account's
      */
@@ -59,8 +59,7 @@ public final class MySqlConnector {
         this.limit = limit;
         this.maxAnswerBytes = maxAnswerBytes;
         this.moments = moments;
-        this.logins =
-                logins == null ? ConfiguredLogins.forMySql(account.user(), account.password(), account.tls()) : logins;
+        this.logins = logins == null ? ConfiguredLogins.forMySql(account, LoginTimeout.OF_STORE) : logins;
     }
 
     /**
@@ -87,9 +86,9 @@ public final class MySqlConnector {
     private MySqlConnection connect(InstanceKey host, boolean withoutStatements) throws IOException, SQLException {
         SessionRequest request = new SessionRequest(
                 host, logins.loginFor(host), account.schema(), sessionOptions(), Duration.ofMillis(timeoutMillis()));
-        GuardedSocket socket = new GuardedSocket(moments, limit, maxAnswerBytes);
-        Connection jdbcConnection = MySqlSessions.open(request, socket, !withoutStatements);
-        socket.markLoggedIn();
+        GuardedSocket socket = request.connect(() -> new GuardedSocket(moments, limit, maxAnswerBytes));
+        socket.setLoginTimeout(request.login().timeout());
+        Connection jdbcConnection = MySqlSessions.logIn(request, socket, !withoutStatements);
         try {
             MySqlConnection connection = new MySqlConnection(jdbcConnection, socket, socket.getInetAddress());
             if (!withoutStatements) {
@@ -98,10 +97,10 @@ public final class MySqlConnector {
             }
             return connection;
         } catch (SQLException broken) {
-            socket.closeQuietly();
+            socket.close();
             throw broken;
         } catch (RuntimeException garbled) {
-            socket.closeQuietly();
+            socket.close();
             throw new SQLException(new ConnectException(GuardedSocket.NO_SERVER + " (" + garbled.getMessage() + ")"));
         }
     }

@@ -93,21 +93,20 @@ public final class MySqlSessions {
      * @throws SQLException if the server was reached, but the login failed
      */
     public static Connection open(SessionRequest request) throws IOException, SQLException {
-        return open(request, new UnlimitedSocket(), true);
+        return logIn(request, request.connect(UnlimitedSocket::new), true);
     }
 
     /**
-     * Opens a session on a new socket, and closes that socket if the login fails.
+     * Logs in on a connected socket, and closes that socket if the login fails.
      *
      * @param setsUpSession whether the driver may send its initial statements
      */
-    static <S extends DatabaseSocket & GreetingReplay> Connection open(
-            SessionRequest request, S socket, boolean setsUpSession) throws IOException, SQLException {
-        request.connect(socket);
+    static <S extends DatabaseSocket & GreetingReplay> Connection logIn(
+            SessionRequest request, S socket, boolean setsUpSession) throws SQLException {
         try {
             // The greeting decides about TLS on the same connection, because MySQL blocks a host after too many
             // aborted handshakes.
-            socket.setSoTimeout(request.connectTimeoutMillis());
+            socket.setSoTimeout(request.loginTimeoutMillis());
             MySqlGreeting greeting = MySqlGreeting.read(socket.getInputStream());
             LoginTls tls = request.login().tls();
             TlsSettings.Mode mode = tls.isOptional() && !greeting.offersTls() ? TlsSettings.Mode.DISABLED : tls.mode();
@@ -117,15 +116,16 @@ public final class MySqlSessions {
             Connection connection = setsUpSession ? Driver.connect(options) : connectWithoutSetup(options);
             connection.setNetworkTimeout(
                     Runnable::run, Integer.parseInt(request.buildDriverOptions().getProperty("socketTimeout", "0")));
+            socket.markLoggedIn();
             return connection;
         } catch (SQLException refused) {
-            socket.closeQuietly();
+            socket.close();
             throw removeUnsafeAdvice(refused);
         } catch (IOException broken) {
-            socket.closeQuietly();
+            socket.close();
             throw new SQLException(broken.getMessage(), "08000", broken);
         } catch (RuntimeException garbled) {
-            socket.closeQuietly();
+            socket.close();
             throw new SQLException(new ConnectException(GuardedSocket.NO_SERVER + " (" + garbled.getMessage() + ")"));
         }
     }
@@ -174,7 +174,7 @@ public final class MySqlSessions {
         // The driver's connectTimeout would also count this process's own time, and a JVM with little CPU needs seconds
         // for its first TLS handshake. So until the login ends, the limit applies to each read.
         options.setProperty("connectTimeout", "0");
-        options.setProperty("socketTimeout", Integer.toString(request.connectTimeoutMillis()));
+        options.setProperty("socketTimeout", Integer.toString(request.loginTimeoutMillis()));
         options.setProperty("allowLocalInfile", "false");
         options.setProperty("permitRedirect", "false");
         options.setProperty("socketFactory", Sockets.class.getName());
@@ -265,7 +265,7 @@ public final class MySqlSessions {
         public Socket createSocket() throws IOException {
             SessionState session = Objects.requireNonNull(state);
             Socket connected = session.unusedSocket().getAndSet(null);
-            return connected == null ? session.request().connect(new DatabaseSocket()) : connected;
+            return connected == null ? session.request().connectForCancellation() : connected;
         }
     }
 

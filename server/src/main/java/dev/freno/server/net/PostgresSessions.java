@@ -73,7 +73,7 @@ public final class PostgresSessions {
     public static <S extends DatabaseSocket> OpenSession<S> open(SessionRequest request, SocketSource<S> sockets)
             throws IOException, SQLException {
         LoginTls tls = request.login().tls();
-        S socket = request.connect(sockets.createSocket(tls.isEnabled()));
+        S socket = request.connect(() -> sockets.createSocket(tls.isEnabled()));
         Attempt attempt = new Attempt(request, sockets, socket);
         try {
             return new OpenSession<>(logIn(attempt, tls), socket);
@@ -90,7 +90,7 @@ public final class PostgresSessions {
     private static <S extends DatabaseSocket> OpenSession<S> retryWithoutTls(
             SessionRequest request, SocketSource<S> sockets, SQLException refusedWithTls)
             throws IOException, SQLException {
-        S socket = request.connect(sockets.createSocket(false));
+        S socket = request.connect(() -> sockets.createSocket(false));
         try {
             return new OpenSession<>(logIn(new Attempt(request, sockets, socket), LoginTls.DISABLED), socket);
         } catch (SQLException refused) {
@@ -109,9 +109,10 @@ public final class PostgresSessions {
             attempt.isLoggedIn = true;
             Objects.requireNonNull(connection, "the driver does not accept the host name");
             nameUnlessPooled(connection, request.sessionOptions().getOrDefault(APPLICATION_NAME, ""));
+            attempt.socket.markLoggedIn();
             return connection;
         } catch (SQLException | RuntimeException refused) {
-            attempt.socket.closeQuietly();
+            attempt.socket.close();
             throw refused;
         }
     }
@@ -170,7 +171,7 @@ public final class PostgresSessions {
                 // The driver would also give up TLS after a timeout, which libpq never does.
                 throw new SocketException("freno decides itself whether to try again without TLS");
             }
-            return attempt.request.connect(new DatabaseSocket());
+            return attempt.request.connectForCancellation();
         }
     }
 

@@ -2,9 +2,9 @@ package dev.freno.server.net;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.Secret;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,8 @@ public record ServerLogin(
         @Nullable SocketAddress address,
         LoginTls tls,
         ClearTextPassword clearText,
-        Map<String, String> driverOptions) {
+        Map<String, String> driverOptions,
+        LoginTimeout timeout) {
     /** Whether a server may request the password in clear text, as for LDAP or PAM. */
     public enum ClearTextPassword {
         REFUSED,
@@ -37,10 +38,8 @@ public record ServerLogin(
         driverOptions = Map.copyOf(driverOptions);
     }
 
-    /** Returns the socket address to connect to for this server. Blocks while the host name is resolved. */
-    SocketAddress resolveAddress(InstanceKey server) throws UnknownHostException {
-        return address == null
-                ? new InetSocketAddress(HostNameResolver.resolve(server.host()), server.port())
-                : address;
+    /** Returns the socket addresses of this server, in the order in which to try them. Blocks while the name is resolved. */
+    List<SocketAddress> resolveAddresses(InstanceKey server) throws UnknownHostException {
+        return address == null ? HostNameResolver.resolveAll(server) : List.of(address);
     }
 }

@@ -2,9 +2,15 @@ package dev.freno.server.net;
 
 import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
+import java.net.SocketAddress;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@link MySqlSessions} and {@link PostgresSessions} need to open one session.
@@ -12,7 +18,7 @@ import java.util.Properties;
  * @param database the session's database; on MySQL, empty for none
  * @param sessionOptions the JDBC driver's options for this kind of session, such as {@code ApplicationName}. They cannot
  *     override a protection of the login
- * @param connectTimeout the time limit for opening the TCP connection; zero for none
+ * @param connectTimeout the time limit for opening the TCP connection to each address; zero for none
  */
 public record SessionRequest(
         InstanceKey server,
@@ -24,19 +30,65 @@ public record SessionRequest(
         sessionOptions = Map.copyOf(sessionOptions);
     }
 
-    int connectTimeoutMillis() {
-        return Math.clamp(connectTimeout.toMillis(), 0, Integer.MAX_VALUE);
+    /** Returns the time limit for each response during the login; zero for none. */
+    int loginTimeoutMillis() {
+        return Math.clamp(login.timeout().duration().toMillis(), 0, Integer.MAX_VALUE);
     }
 
-    /** Connects a socket to the server, or closes the socket if that fails. */
-    <S extends DatabaseSocket> S connect(S socket) throws IOException {
-        try {
-            socket.connect(login.resolveAddress(server), connectTimeoutMillis());
-            return socket;
-        } catch (IOException unreachable) {
-            socket.closeQuietly();
-            throw unreachable;
+    /**
+     * Connects to the first address of the server that accepts a connection, within the current {@link ConnectionBudget}.
+     *
+     * @throws IOException the error of the first address, if none can be reached
+     * @throws SQLException if the budget allows no further connection
+     */
+    <S extends DatabaseSocket> S connect(Supplier<S> sockets) throws IOException, SQLException {
+        List<SocketAddress> addresses = login.resolveAddresses(server);
+        IOException firstError = null;
+        for (SocketAddress address : addresses) {
+            S socket = sockets.get();
+            ConnectionPlace place = takePlace(addresses, address, socket);
+            try {
+                socket.connect(address, connectTimeoutMillis());
+                HostNameResolver.preferAddress(server, address);
+                return socket;
+            } catch (IOException unreachable) {
+                if (place != null) {
+                    place.recordUnreachable();
+                }
+                socket.close();
+                firstError = firstError == null ? unreachable : firstError;
+            }
         }
+        throw Objects.requireNonNull(firstError);
+    }
+
+    private @Nullable ConnectionPlace takePlace(
+            List<SocketAddress> addresses, SocketAddress address, DatabaseSocket socket) throws SQLException {
+        if (!ConnectionBudget.CURRENT.isBound()) {
+            return null;
+        }
+        ConnectionBudget.Share share = ConnectionBudget.CURRENT.get();
+        try {
+            ConnectionPlace place = share.budget().takePlace(share, this, addresses, address, socket);
+            socket.assignPlace(place);
+            return place;
+        } catch (ConnectionBudget.ExhaustedException exhausted) {
+            socket.close();
+            throw new SQLException(exhausted.getMessage(), "08001", exhausted);
+        }
+    }
+
+    /** Opens the second connection with which a driver cancels a statement. */
+    DatabaseSocket connectForCancellation() throws IOException {
+        try {
+            return connect(DatabaseSocket::new);
+        } catch (SQLException exhausted) {
+            throw new IOException(exhausted.getMessage(), exhausted);
+        }
+    }
+
+    private int connectTimeoutMillis() {
+        return Math.clamp(connectTimeout.toMillis(), 0, Integer.MAX_VALUE);
     }
 
     /** Returns the driver's options for the session, the account, and the restrictions of the login. */

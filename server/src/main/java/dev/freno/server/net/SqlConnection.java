@@ -86,6 +86,20 @@ public class SqlConnection implements AutoCloseable {
         return true;
     }
 
+    /** Returns whether this connection was given up during a query, and the server has not ended its session yet. */
+    public final boolean hasHangingQuery() {
+        ConnectionPlace place = socket.place();
+        return place != null && place.hasHangingQuery();
+    }
+
+    /** Frees the place of this closed connection in its {@link ConnectionBudget}, because its session has been killed. */
+    public final void markSessionEnded() {
+        ConnectionPlace place = socket.place();
+        if (place != null) {
+            place.releaseIfGivenUp();
+        }
+    }
+
     /** Returns the id of the newest connection that the server has accepted; empty if the server does not report it. */
     public OptionalLong readNewestConnectionId() {
         return OptionalLong.empty();
@@ -154,17 +168,15 @@ public class SqlConnection implements AutoCloseable {
         try {
             socket.setSoLinger(false, 0);
             jdbcConnection.close();
-        } catch (IOException | SQLException over) {
+        } catch (IOException | SQLException alreadyBroken) {
+            // The socket is closed all the same.
+        } finally {
             abort();
         }
     }
 
-    /** Closes the socket at once, which makes a running statement fail. Any thread may call this method. */
+    /** Closes the socket without a logout. On the MySQL backend, that makes a running statement fail at once. Thread-safe. */
     public void abort() {
-        try {
-            socket.close();
-        } catch (IOException alreadyOver) {
-            // Ignore an error while closing the socket, because the socket is unusable either way.
-        }
+        socket.close();
     }
 }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public class TimeLimitedDatabaseSocket extends DatabaseSocket {
     /**
-     * Decides whether to keep waiting when a database login times out. If this scoped value is not bound, the login
-     * fails at the first timeout.
+     * Is called whenever a login has waited for another period of the socket's time limit. The result decides whether to
+     * wait beyond the {@link LoginTimeout}. If this scoped value is not bound, the login fails at that timeout.
      *
      * <p>A frozen server still accepts TCP connections. When it resumes, it counts each abandoned connection as an
      * error, and after {@code max_connect_errors} of them MySQL blocks this machine.
@@ -43,6 +43,12 @@ public class TimeLimitedDatabaseSocket extends DatabaseSocket {
     private long answerBytes;
     private int extraBytes;
     private boolean isLoggedIn;
+    private LoginTimeout loginTimeout = LoginTimeout.LIKE_A_QUERY;
+
+    /** The sum of the time limits that have expired during the login. */
+    private Duration loginDelay = Duration.ZERO;
+
+    private boolean hasLoginExpired;
     /** The login queue in which this socket holds a slot while it logs in; null at other times. */
     private final AtomicReference<@Nullable LoginQueue> queue = new AtomicReference<>();
 
@@ -65,6 +71,25 @@ public class TimeLimitedDatabaseSocket extends DatabaseSocket {
      */
     public static long statementTimeoutMillis(Duration limit) {
         return Math.max(1, limit.toMillis() * 9 / 10);
+    }
+
+    /** Lets the login take longer than a response. */
+    public final void setLoginTimeout(LoginTimeout timeout) {
+        loginTimeout = timeout;
+    }
+
+    private void continueLateLogin() throws IOException {
+        if (!hasLoginExpired) {
+            loginDelay = loginDelay.plus(limit);
+            boolean waitsLonger = KEEP_WAITING_FOR_LOGIN.isBound()
+                    && KEEP_WAITING_FOR_LOGIN.get().getAsBoolean();
+            hasLoginExpired = !waitsLonger && loginDelay.compareTo(loginTimeout.duration()) >= 0;
+        }
+        if (hasLoginExpired) {
+            throw new SocketTimeoutException(loginTimeout.describeExpiry(loginDelay));
+        }
+        detectDeadPeer();
+        startLoginTimeout();
     }
 
     private void startLoginTimeout() {
@@ -97,7 +122,9 @@ public class TimeLimitedDatabaseSocket extends DatabaseSocket {
      * Records that the database login has completed: ends the timeout for the whole login, and releases the slot in the
      * {@link LoginQueue}. From now on, only the timeout for each response applies.
      */
-    public void markLoggedIn() {
+    @Override
+    void markLoggedIn() {
+        super.markLoggedIn();
         loginEndNanos = Long.MAX_VALUE;
         isLoggedIn = true;
         releaseLoginSlot(false);
@@ -120,7 +147,7 @@ public class TimeLimitedDatabaseSocket extends DatabaseSocket {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         releaseLoginSlot(false);
         super.close();
     }
@@ -163,12 +190,10 @@ public class TimeLimitedDatabaseSocket extends DatabaseSocket {
                         return in.read(bytes, offset, length);
                     } catch (SocketTimeoutException late) {
                         releaseLoginSlot(true);
-                        if (isLoggedIn
-                                || !KEEP_WAITING_FOR_LOGIN.isBound()
-                                || !KEEP_WAITING_FOR_LOGIN.get().getAsBoolean()) {
+                        if (isLoggedIn) {
                             throw new SocketTimeoutException("no answer within " + limit.toMillis() + " ms");
                         }
-                        startLoginTimeout();
+                        continueLateLogin();
                     }
                 }
             }

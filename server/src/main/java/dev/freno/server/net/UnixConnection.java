@@ -75,6 +75,10 @@ final class UnixConnection implements Closeable {
         }
     }
 
+    void shutdownOutput() throws IOException {
+        channel.shutdownOutput();
+    }
+
     /**
      * Waits until the Unix socket is ready for reading or writing. Returns false after a timeout, and true if the
      * socket is ready or closed, or the thread was interrupted.

@@ -5,6 +5,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.sources.HaProxyDiscovery.HaProxyStatsFetcher;
 import dev.freno.server.sources.replication.KnownClusterFile;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class HostDiscoveryFactory implements AutoCloseable {
     private final TimeSource moments;
     private final HttpFetcher fetcher;
+    private final ConnectionBudget connections;
     private final @Nullable Path knownServersDirectory;
     private final Supplier<Rules> rules;
     private final Map<StoreKey, KnownClusterFile> knownClusters = new ConcurrentHashMap<>();
@@ -53,7 +55,7 @@ public final class HostDiscoveryFactory implements AutoCloseable {
 
     /** Creates host discoveries that keep nothing across a restart, and that no operator's rule affects. */
     public HostDiscoveryFactory(Vertx vertx, TimeSource moments) {
-        this(vertx, moments, null, () -> Rules.NONE);
+        this(vertx, moments, ConnectionBudget.forService(moments), null, () -> Rules.NONE);
     }
 
     /**
@@ -63,9 +65,14 @@ public final class HostDiscoveryFactory implements AutoCloseable {
      * @param rules supplies the node's present rules
      */
     public HostDiscoveryFactory(
-            Vertx vertx, TimeSource moments, @Nullable Path knownServersDirectory, Supplier<Rules> rules) {
+            Vertx vertx,
+            TimeSource moments,
+            ConnectionBudget connections,
+            @Nullable Path knownServersDirectory,
+            Supplier<Rules> rules) {
         this.knownServersDirectory = knownServersDirectory;
         this.rules = rules;
+        this.connections = connections;
         this.moments = moments;
         this.fetcher = new HttpFetcher(vertx);
     }
@@ -97,7 +104,7 @@ public final class HostDiscoveryFactory implements AutoCloseable {
         KnownClusterFile file = knownClusters.computeIfAbsent(
                 Objects.requireNonNull(settings.store()).key(),
                 store -> new KnownClusterFile(knownServersDirectory, store));
-        return new ReplicationDiscovery(settings, file, rules, moments);
+        return new ReplicationDiscovery(settings, file, rules, connections, moments);
     }
 
     private HostDiscoverySource createProxySqlDiscovery(HostDiscoverySettings.ProxySql proxy) {

@@ -107,7 +107,7 @@ class GuardedSocketTest {
                 .hasSize(GREETING.length() + 3);
         assertThatExceptionOfType(SocketTimeoutException.class)
                 .isThrownBy(in::read)
-                .withMessage("no answer within 10000 ms");
+                .withMessage("no answer to the login within 10 s");
     }
 
     /** A server can request one authentication plugin after another without end. */

@@ -18,8 +18,8 @@ class HostNameResolverTest {
 
     @Test
     void virtualAndPlatformThreadsResolveNamesAlike() throws Exception {
-        InetAddress found = HostNameResolver.resolve("127.0.0.1");
-        assertThat(found.isLoopbackAddress()).isTrue();
+        InetAddress[] found = HostNameResolver.resolve("127.0.0.1");
+        assertThat(found[0].isLoopbackAddress()).isTrue();
         assertThat(onAVirtualThread(() -> HostNameResolver.resolve("127.0.0.1")))
                 .isEqualTo(found);
         assertThatThrownBy(() -> onAVirtualThread(() -> HostNameResolver.resolve("[::1")))

@@ -56,20 +56,26 @@ class MySqlSessionsTest {
 
     @ParameterizedTest
     @CsvSource({"defaultFetchSize, 0", "socketTimeout, 7000"})
-    void connectTimeoutLimitsEachWaitForTheServerButNotTheWorkOfTheClient(String option, int timeoutAfterLogin)
+    void loginTimeoutLimitsEachWaitForTheServerButNotTheWorkOfTheClient(String option, int timeoutAfterLogin)
             throws Exception {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("11.4.5-MariaDB", _ -> ScriptedMySqlServer.number("1"))
                 .withAuthPlugin("client_ed25519")) {
             SessionRequest request = new SessionRequest(
                     server.key(),
                     new ServerLogin(
-                            "job", new Secret("secret"), null, LoginTls.DISABLED, ClearTextPassword.REFUSED, Map.of()),
+                            "job",
+                            new Secret("secret"),
+                            null,
+                            LoginTls.DISABLED,
+                            ClearTextPassword.REFUSED,
+                            Map.of(),
+                            new LoginTimeout(Duration.ofMillis(5), "")),
                     "",
                     Map.of(option, "7000"),
-                    Duration.ofMillis(5));
+                    Duration.ofMinutes(1));
             SlowClientSocket socket = new SlowClientSocket();
 
-            try (Connection _ = MySqlSessions.open(request, socket, false)) {
+            try (Connection _ = MySqlSessions.logIn(request, request.connect(() -> socket), false)) {
                 assertThat(socket.readTimeouts.removeLast()).isEqualTo(timeoutAfterLogin);
                 assertThat(socket.readTimeouts).containsOnly(5);
             }
@@ -78,7 +84,13 @@ class MySqlSessionsTest {
 
     private static void logIn(ScriptedMySqlServer server) throws IOException, SQLException {
         ServerLogin login = new ServerLogin(
-                "job", new Secret("secret"), null, LoginTls.DISABLED, ClearTextPassword.REFUSED, Map.of());
+                "job",
+                new Secret("secret"),
+                null,
+                LoginTls.DISABLED,
+                ClearTextPassword.REFUSED,
+                Map.of(),
+                LoginTimeout.OF_STORE);
         MySqlSessions.open(new SessionRequest(server.key(), login, "", Map.of(), Duration.ofMinutes(1)))
                 .close();
     }
@@ -118,7 +130,14 @@ class MySqlSessionsTest {
             Thread.ofPlatform().daemon().start(receivedBytes);
             SessionRequest request = new SessionRequest(
                     new InstanceKey("127.0.0.1", listener.getLocalPort()),
-                    new ServerLogin("job", new Secret("secret"), null, LoginTls.DISABLED, clearText, Map.of()),
+                    new ServerLogin(
+                            "job",
+                            new Secret("secret"),
+                            null,
+                            LoginTls.DISABLED,
+                            clearText,
+                            Map.of(),
+                            LoginTimeout.OF_STORE),
                     "",
                     Map.of(),
                     Duration.ofMinutes(1));

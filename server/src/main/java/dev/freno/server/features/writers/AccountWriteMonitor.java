@@ -276,6 +276,7 @@ final class AccountWriteMonitor implements NodeFeature {
         ServerSettings settings = (ServerSettings) monitored.store.config().kind();
         DatabaseSession session = settings.newConnector(
                         monitored.store.config().probe().deadline(), moments)
+                .within(monitored.store.optionalConnections())
                 .reconnect(monitored.failedSession, primary);
         monitored.failedSession = null;
         monitored.session = session;

@@ -6,6 +6,7 @@ import dev.freno.server.config.NodeGroupSettings;
 import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
 import dev.freno.server.net.Backoff;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlConnector;
 import dev.freno.server.net.MySqlFailure;
@@ -50,6 +51,7 @@ final class BackendConnector {
     private final MySqlConnector.Account account;
     private final String session;
     private final TimeSource moments;
+    private final ConnectionBudget.Share connections;
     private @Nullable FutureTask<InetAddress> lookup;
     private @Nullable SQLException loginFailure;
     private final Backoff backoff = new Backoff();
@@ -66,6 +68,7 @@ final class BackendConnector {
         this.session = SESSION_SETTINGS
                 + (settings.collation().isEmpty() ? "" : ", collation_connection = " + settings.collation());
         this.moments = moments;
+        this.connections = ConnectionBudget.forService(moments).shareOf("", ConnectionBudget.Purpose.BACKEND);
         Path ca = settings.tls().trustedCaFile();
         if (ca != null) {
             try {
@@ -81,8 +84,7 @@ final class BackendConnector {
         long beganNanos = beginConnectAttempt();
         try {
             resolveHost(timeout);
-            MySqlConnection connection =
-                    new MySqlConnector(account, timeout, MAX_ANSWER_BYTES, moments).connect(address);
+            MySqlConnection connection = logIn(timeout);
             try {
                 connection.query(session);
             } catch (SQLException e) {
@@ -99,6 +101,16 @@ final class BackendConnector {
             recordConnectAttempt(beganNanos, e);
             throw e;
         }
+    }
+
+    private MySqlConnection logIn(Duration timeout) throws SQLException {
+        return connections.call(() -> {
+            try {
+                return new MySqlConnector(account, timeout, MAX_ANSWER_BYTES, moments).connect(address);
+            } catch (IOException unreachable) {
+                throw new SQLException(unreachable);
+            }
+        });
     }
 
     /**

@@ -16,7 +16,7 @@ public interface DiscoveryLogin {
     /**
      * Connects to a server and logs in.
      *
-     * @param timeout the time limit for the login, and for each query
+     * @param timeout the time limit for the TCP connection, and for each query
      */
     SqlConnection openConnection(InstanceKey server, Duration timeout, TimeSource moments) throws LoginException;
 

@@ -8,6 +8,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.net.JsonWritable;
 import dev.freno.server.net.SqlConnection;
@@ -43,6 +44,9 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(1);
 
+    /** A first round logs in to a seed, to its source, and to the replicas of both, one step after the other. */
+    private static final int LOGINS_IN_A_ROUND = 5;
+
     private final HostDiscoverySettings.Replication settings;
     private final HostDiscoverySettings.Replication.Store store;
     private final DiscoveryLogin login;
@@ -75,6 +79,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
             HostDiscoverySettings.Replication settings,
             KnownClusterFile file,
             Supplier<Rules> rules,
+            ConnectionBudget connections,
             TimeSource moments) {
         this.settings = settings;
         this.store = Objects.requireNonNull(settings.store());
@@ -84,8 +89,13 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         this.moments = moments;
         this.createdMillis = moments.now().epochMillis();
         this.absences = new AbsenceTimer(settings.forgetAfter());
-        this.mySql = new ServerPoller<>(login, this::readMySqlReport, moments);
-        this.postgres = new ServerPoller<>(login, PostgresReport::read, moments);
+        var connector = new DiscoveryConnector(
+                login,
+                store.probeDeadline(),
+                connections.shareOf(store.key().toString(), ConnectionBudget.Purpose.MONITORING),
+                moments);
+        this.mySql = new ServerPoller<>(connector, this::readMySqlReport, moments);
+        this.postgres = new ServerPoller<>(connector, PostgresReport::read, moments);
     }
 
     /** Once a replica is known, its account tells programs from replicas, which costs no further query. */
@@ -127,7 +137,8 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
         ServerPoller<?> poller = isMySql ? mySql : postgres;
         poller.startRound();
         if (!isOfJob()) {
-            poller.renewOldConnections(settings.seeds());
+            // Only a new login shows that a PostgreSQL server is shutting down, and waits for its sessions.
+            poller.renewOldConnections(isMySql ? settings.seeds() : poller.addresses());
         }
         Rules latestRules = rules.get();
         Moment now = moments.now();
@@ -305,7 +316,9 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
 
     @Override
     public Duration fetchTimeout() {
-        return FETCH_TIMEOUT;
+        return Duration.ofNanos(Math.max(
+                FETCH_TIMEOUT.toNanos(),
+                LOGINS_IN_A_ROUND * store.probeDeadline().toNanos()));
     }
 
     @Override

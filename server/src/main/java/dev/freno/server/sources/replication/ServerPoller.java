@@ -3,23 +3,13 @@ package dev.freno.server.sources.replication;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
-import dev.freno.server.config.Secret;
-import dev.freno.server.config.TextSanitizer;
-import dev.freno.server.net.Backoff;
-import dev.freno.server.net.LoginRenewal;
-import dev.freno.server.net.ReconnectPolicy;
-import dev.freno.server.net.ServerLoginProvider;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.topology.ServerIdentity;
-import java.io.IOException;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -34,23 +24,14 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the report of one server
  */
 final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable {
-    /** The time limit for a login, and for each query. */
-    static final Duration TIMEOUT = Duration.ofSeconds(3);
-
-    private static final Duration PAUSE_AFTER_TIMEOUT = Duration.ofSeconds(15);
-    /** Keeps refused logins from flooding a server's error log. */
-    private static final Backoff.Pauses AFTER_REFUSAL =
-            new Backoff.Pauses(Duration.ofMillis(500), Duration.ofSeconds(8));
-
-    private static final Backoff.Pauses AFTER_ABORT = ReconnectPolicy.RARELY.pauses();
 
     private static final int MAX_PARALLEL_POLLS = 32;
 
-    private final DiscoveryLogin login;
+    private final DiscoveryConnector connector;
     private final ReportReader<R> reader;
     private final TimeSource moments;
-    private final Map<InstanceKey, Session> sessions = new ConcurrentHashMap<>();
-    private final Map<InstanceKey, Session> polledInRound = new HashMap<>();
+    private final Map<InstanceKey, PolledServer<R>> sessions = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, PolledServer<R>> polledInRound = new HashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().daemon().name("freno-discovery-", 0).factory());
 
@@ -78,8 +59,8 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     record PollFailure(
             ProbeFailureKind kind, String detail, long sinceNanos, boolean hasEverAnswered, boolean isServerRunning) {}
 
-    ServerPoller(DiscoveryLogin login, ReportReader<R> reader, TimeSource moments) {
-        this.login = login;
+    ServerPoller(DiscoveryConnector connector, ReportReader<R> reader, TimeSource moments) {
+        this.connector = connector;
         this.reader = reader;
         this.moments = moments;
     }
@@ -87,13 +68,12 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     /** Starts a round, and closes the connections to the addresses that the last round did not need. */
     void startRound() {
         sessions.values().stream()
-                .filter(session -> !polledInRound.containsKey(session.address))
-                .forEach(Session::disconnect);
-        // Removing a session soon after an aborted login would shorten its pauses.
-        long recentNanos = moments.now().nanos() - 2 * AFTER_ABORT.longest().toNanos();
+                .filter(session -> !polledInRound.containsKey(session.address()))
+                .forEach(PolledServer::close);
+        long nowNanos = moments.now().nanos();
         sessions.values()
-                .removeIf(session -> !polledInRound.containsKey(session.address)
-                        && !session.abortedLogins.hasFailedSince(recentNanos));
+                .removeIf(
+                        session -> !polledInRound.containsKey(session.address()) && !session.hasRecentAbort(nowNanos));
         polledInRound.clear();
     }
 
@@ -104,27 +84,32 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     void renewOldConnections(Collection<InstanceKey> seeds) {
         long nowNanos = moments.now().nanos();
         Stream<InstanceKey> sources = sessions.values().stream()
-                .flatMap(session -> Stream.ofNullable(session.report))
+                .flatMap(session -> Stream.ofNullable(session.report()))
                 .flatMap(report -> report.sources().stream());
         Stream.concat(seeds.stream(), sources)
                 .flatMap(address -> Stream.ofNullable(sessions.get(address)))
-                .filter(session -> session.renewal != null && session.renewal.isDue(nowNanos))
-                .forEach(session -> session.isRenewalDue = true);
+                .forEach(session -> session.requestRenewal(nowNanos));
+    }
+
+    /** Returns the addresses that recent rounds have polled. */
+    Collection<InstanceKey> addresses() {
+        return List.copyOf(sessions.keySet());
     }
 
     /** Ends the long pauses after aborted logins. Unlike the other methods, this one may be called from any thread. */
     void retryAbortedLogins() {
-        sessions.values().forEach(session -> session.abortedLogins.cancelPause());
+        sessions.values().forEach(PolledServer::retryAbortedLogin);
     }
 
     /** Polls those of the addresses that this round has not polled yet, side by side. */
     void poll(Collection<InstanceKey> addresses) {
-        List<Session> due = addresses.stream()
+        List<PolledServer<R>> due = addresses.stream()
                 .distinct()
                 .filter(address -> !polledInRound.containsKey(address))
-                .map(address -> sessions.computeIfAbsent(address, Session::new))
+                .map(address ->
+                        sessions.computeIfAbsent(address, _ -> new PolledServer<>(address, connector, reader, threads)))
                 .toList();
-        due.forEach(session -> polledInRound.put(session.address, session));
+        due.forEach(session -> polledInRound.put(session.address(), session));
         for (int first = 0; first < due.size(); first += MAX_PARALLEL_POLLS) {
             CompletableFuture.allOf(due.subList(first, Math.min(due.size(), first + MAX_PARALLEL_POLLS)).stream()
                             .map(session -> CompletableFuture.runAsync(session::poll, threads))
@@ -140,7 +125,7 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
     void pollSparingly(Collection<InstanceKey> addresses) {
         long nowNanos = moments.now().nanos();
         for (InstanceKey address : addresses) {
-            Session session = sessions.get(address);
+            PolledServer<R> session = sessions.get(address);
             if (session != null && session.hasTimedOutRecently(nowNanos)) {
                 polledInRound.put(address, session);
             }
@@ -150,20 +135,20 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
 
     /** Returns this round's report from an address; null if the address gave none, or was not polled. */
     @Nullable R reportOf(InstanceKey address) {
-        Session session = polledInRound.get(address);
-        return session == null ? null : session.report;
+        PolledServer<R> session = polledInRound.get(address);
+        return session == null ? null : session.report();
     }
 
     /** Returns why an address gave no report in this round; null if it gave one, or was not polled. */
     @Nullable PollFailure failureOf(InstanceKey address) {
-        Session session = polledInRound.get(address);
-        return session == null ? null : session.failure;
+        PolledServer<R> session = polledInRound.get(address);
+        return session == null ? null : session.failure();
     }
 
     /** Returns whether an address gave a report at its previous poll, but none in this round. */
     boolean hasJustStoppedAnswering(InstanceKey address) {
-        Session session = polledInRound.get(address);
-        return session != null && session.hadReport && session.report == null;
+        PolledServer<R> session = polledInRound.get(address);
+        return session != null && session.hasJustStoppedAnswering();
     }
 
     /**
@@ -172,159 +157,13 @@ final class ServerPoller<R extends ServerPoller.Report> implements AutoCloseable
      * a rejection by the very server of the older connection, as after a change of the password.
      */
     @Nullable PollFailure rejectionOf(InstanceKey address) {
-        Session session = polledInRound.get(address);
-        return session == null ? null : session.rejection;
+        PolledServer<R> session = polledInRound.get(address);
+        return session == null ? null : session.rejection();
     }
 
     @Override
     public void close() {
-        sessions.values().forEach(Session::disconnect);
+        sessions.values().forEach(PolledServer::close);
         threads.shutdown();
-    }
-
-    private final class Session {
-        private final InstanceKey address;
-        private final Backoff nextLogin = new Backoff();
-        private final Backoff abortedLogins = new Backoff();
-        private @Nullable SqlConnection connection;
-        private @Nullable LoginRenewal renewal;
-        private @Nullable R report;
-        private @Nullable PollFailure failure;
-        private @Nullable PollFailure rejection;
-        private boolean hasEverAnswered;
-        private boolean hadReport;
-        private boolean isRenewalDue;
-        private long attemptStartNanos;
-        private long attemptEndNanos;
-
-        Session(InstanceKey address) {
-            this.address = address;
-        }
-
-        boolean hasTimedOutRecently(long nowNanos) {
-            return failure != null
-                    && attemptEndNanos - attemptStartNanos >= TIMEOUT.toNanos() / 2
-                    && nowNanos - attemptEndNanos < PAUSE_AFTER_TIMEOUT.toNanos();
-        }
-
-        void poll() {
-            hadReport = report != null;
-            attemptStartNanos = moments.now().nanos();
-            boolean mayLogIn = nextLogin.isDue(attemptStartNanos) && abortedLogins.isDue(attemptStartNanos);
-            boolean needsNewLogin = isRenewalDue || (report != null && report.lacksPrivilege());
-            if (mayLogIn && needsNewLogin && connection != null && renewal != null) {
-                renewConnection(connection, renewal);
-            }
-            // A kept connection may have broken in a restart of the server, so a second attempt follows at once.
-            boolean hadConnection = connection != null;
-            if ((hadConnection || mayLogIn) && !readReport() && hadConnection) {
-                readReport();
-            }
-            attemptEndNanos = moments.now().nanos();
-        }
-
-        /** Replaces the connection if a new login succeeds. A DNS outage or a full proxy must not end a working one. */
-        private void renewConnection(SqlConnection working, LoginRenewal attempts) {
-            isRenewalDue = false;
-            if (!attempts.tryBeginLogin(readPassword(), attemptStartNanos)) {
-                return;
-            }
-            OptionalLong idBefore = working.readNewestConnectionId();
-            try {
-                var _ = logIn();
-            } catch (DiscoveryLogin.LoginException failed) {
-                attempts.recordFailure(failed.reason(), failed.retryPolicy());
-                boolean isSameServer = failed.connectionId() > idBefore.orElse(Long.MAX_VALUE)
-                        && failed.connectionId()
-                                <= working.readNewestConnectionId().orElse(0);
-                if (isSameServer) {
-                    rejection = null;
-                }
-            }
-        }
-
-        /** Returns the present password of an option file or a password file; a configured one never changes. */
-        private Secret readPassword() {
-            ServerLoginProvider logins = login.logins();
-            try {
-                return logins == null ? Secret.NONE : logins.loginFor(address).password();
-            } catch (IOException unusableFile) {
-                return Secret.NONE; // the login fails in the same way, and reports the file
-            }
-        }
-
-        private SqlConnection logIn() throws DiscoveryLogin.LoginException {
-            long loginNanos = moments.now().nanos();
-            Secret password = readPassword();
-            isRenewalDue = false;
-            nextLogin.recordFailure(loginNanos, AFTER_REFUSAL);
-            try {
-                SqlConnection opened = login.openConnection(address, TIMEOUT, moments);
-                if (renewal != null) {
-                    renewal.recordSuccess();
-                }
-                disconnect();
-                connection = opened;
-                renewal = new LoginRenewal(address, opened, password, loginNanos);
-                rejection = null;
-                abortedLogins.reset();
-                return opened;
-            } catch (DiscoveryLogin.LoginException refused) {
-                if (!refused.kind().isLoginRefused() || refused.retryPolicy() == ReconnectPolicy.RARELY) {
-                    // Pause only after a refused login. A server that was down must be found as soon as it is back,
-                    // and an aborted login has its own, longer pauses.
-                    nextLogin.reset();
-                }
-                if (refused.retryPolicy() == ReconnectPolicy.RARELY) {
-                    abortedLogins.recordFailure(attemptStartNanos, AFTER_ABORT);
-                }
-                boolean isRejected =
-                        hasEverAnswered && refused.kind().isLoginRefused() && !refused.isAtConnectionLimit();
-                rejection = isRejected ? toFailure(refused.kind(), refused, rejection) : null;
-                throw refused;
-            }
-        }
-
-        private boolean readReport() {
-            try {
-                R latest = reader.read(connection == null ? logIn() : connection);
-                report = latest;
-                failure = null;
-                hasEverAnswered = true;
-                if (!latest.lacksPrivilege()) {
-                    nextLogin.reset();
-                }
-                return true;
-            } catch (DiscoveryLogin.LoginException refused) {
-                recordFailure(refused.kind(), refused);
-            } catch (SQLException | IllegalArgumentException failed) {
-                recordFailure(ProbeFailureKind.QUERY, failed);
-            }
-            return false;
-        }
-
-        private void recordFailure(ProbeFailureKind kind, Exception cause) {
-            disconnect();
-            report = null;
-            failure = toFailure(kind, cause, failure);
-        }
-
-        private PollFailure toFailure(ProbeFailureKind kind, Exception cause, @Nullable PollFailure earlier) {
-            return new PollFailure(
-                    kind,
-                    TextSanitizer.sanitizeLine(Objects.requireNonNullElse(cause.getMessage(), kind.description())
-                            .replaceFirst("^\\(conn=-?\\d+\\) ", "")),
-                    earlier == null ? moments.now().nanos() : earlier.sinceNanos(),
-                    hasEverAnswered,
-                    !(cause instanceof DiscoveryLogin.LoginException failedLogin) || failedLogin.isFromRunningServer());
-        }
-
-        void disconnect() {
-            if (connection != null) {
-                connection.close();
-                connection = null;
-                renewal = null;
-            }
-        }
     }
 }

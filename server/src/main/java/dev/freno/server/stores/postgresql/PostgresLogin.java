@@ -6,6 +6,8 @@ import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.ConfiguredLogins;
+import dev.freno.server.net.ConnectionBudget;
+import dev.freno.server.net.LoginTimeout;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.PostgresSessions;
 import dev.freno.server.net.ReconnectPolicy;
@@ -42,6 +44,8 @@ final class PostgresLogin {
      */
     private static final Set<String> POOLER_STATES = Set.of("08P01", "0A000");
 
+    private static final String CANNOT_CONNECT_NOW = "57P03";
+
     private static final Pattern ACCOUNT = Pattern.compile("(user|role) \"[^\"]*\"");
 
     private final PostgresSettings settings;
@@ -73,15 +77,22 @@ final class PostgresLogin {
                 new SessionRequest(server, login, settings.database(), sessionOptions(limitsStatements), timeout);
         try {
             PostgresSessions.OpenSession<ProtocolCheckingSocket> session = PostgresSessions.open(
-                    request, requestsTls -> new ProtocolCheckingSocket(moments, timeout, requestsTls));
-            session.socket().markLoggedIn();
-            return new PostgresConnection(
-                    session.connection(), session.socket(), session.socket().getInetAddress());
+                    request, requestsTls -> new ProtocolCheckingSocket(moments, timeout, login.timeout(), requestsTls));
+            try {
+                return new PostgresConnection(
+                        session.connection(), session.socket(), session.socket().getInetAddress());
+            } catch (SQLException | RuntimeException failed) {
+                session.socket().close();
+                throw failed;
+            }
         } catch (IOException unreachable) {
             throw ServerException.unreachable(unreachable);
         } catch (SQLException refused) {
             if (limitsStatements && POOLER_STATES.contains(String.valueOf(refused.getSQLState()))) {
                 return connect(server, login, false);
+            }
+            if (CANNOT_CONNECT_NOW.equals(refused.getSQLState())) {
+                ConnectionBudget.yieldToShutdown(server);
             }
             throw toServerException(refused);
         }
@@ -96,8 +107,9 @@ final class PostgresLogin {
         private boolean hasCheckedFirstByte;
 
         /** @param isEncrypted whether the server's first byte is the reply to an SSLRequest */
-        ProtocolCheckingSocket(TimeSource moments, Duration timeout, boolean isEncrypted) {
+        ProtocolCheckingSocket(TimeSource moments, Duration timeout, LoginTimeout loginTimeout, boolean isEncrypted) {
             super(moments, timeout, MAX_ANSWER_BYTES);
+            setLoginTimeout(loginTimeout);
             // With sslnegotiation=direct, the first byte begins a TLS record: an alert (21) or the handshake (22).
             this.expectedFirstBytes = isEncrypted ? "SNE\025\026" : "RENv";
         }
@@ -172,7 +184,7 @@ final class PostgresLogin {
                         ReconnectPolicy.SLOWLY);
             // The server is starting up or shutting down, and accepts no connections. Recovery can last for hours, and
             // the server logs each attempt, so retry slowly.
-            case "57P03" ->
+            case CANNOT_CONNECT_NOW ->
                 new ServerException(
                         ProbeFailureKind.QUERY,
                         new ReadingExplanation(detail, KnownProblem.STARTING_OR_STOPPING),

@@ -90,6 +90,11 @@ record PostgresSettings(
     }
 
     @Override
+    public boolean shutdownWaitsForSessions() {
+        return true;
+    }
+
+    @Override
     public boolean isPrimaryConfigured() {
         return false;
     }

@@ -2,7 +2,9 @@ package dev.freno.server.stores.probe;
 
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.Secret;
+import dev.freno.server.config.StoreConfig;
 import dev.freno.server.net.LoginRenewal;
 import dev.freno.server.net.ReconnectPolicy;
 import java.util.concurrent.CompletableFuture;
@@ -10,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notices that a configured address, such as a Kubernetes Service, leads to another server than a probe's connection
- * does. It logs in on a separate thread, because a login that hangs must not delay the probes.
+ * does. The same login notices a PostgreSQL server that is shutting down. It runs on a separate thread, because a login
+ * that hangs must not delay the probes.
  *
  * <p>One instance per connection, used by that connection's probe loop.
  */
-final class MovedAddressDetector {
+public final class MovedAddressDetector {
     private static final long NO_SLOT = Long.MAX_VALUE;
 
     private final InstanceKey server;
@@ -38,6 +41,19 @@ final class MovedAddressDetector {
         this.connectedServer = working.readServerFingerprint();
         // The password need not be compared, because a changed configuration builds a new store.
         this.renewal = new LoginRenewal(server, working.connection(), Secret.NONE, loginNanos);
+    }
+
+    /** Returns whether a server of a store needs these logins, because its host discovery makes none. */
+    public static boolean isNeeded(StoreConfig store, InstanceKey server) {
+        ServerSettings settings = ServerSettings.of(store);
+        if (store.source() instanceof HostDiscoverySettings.Replication replication) {
+            return settings.shutdownWaitsForSessions()
+                    && replication.replicas().contains(server)
+                    && !replication.seeds().contains(server);
+        }
+        return settings.shutdownWaitsForSessions()
+                || (store.source() instanceof HostDiscoverySettings.StaticList list
+                        && (list.hosts().contains(server) || server.equals(settings.primary())));
     }
 
     /** Starts a new login if one is due, and returns whether the previous one has reached another server. */

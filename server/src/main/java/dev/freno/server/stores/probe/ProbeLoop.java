@@ -1,9 +1,12 @@
 package dev.freno.server.stores.probe;
 
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.net.LoginQueue;
+import dev.freno.server.net.LoginTimeout;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.TimeLimitedDatabaseSocket;
 import dev.freno.server.stores.probe.ProbeRequest.ProbeType;
@@ -45,8 +48,8 @@ public final class ProbeLoop implements Runnable {
     private final ProbeThreads threads;
     private final TimeSource moments;
     private final ReconnectSchedule reconnects;
-    /** Whether no host discovery would notice that the address has moved to another server. */
-    private final boolean isStaticAddress;
+    /** Whether the loop has a {@link MovedAddressDetector}. */
+    private final boolean renewsLogins;
 
     private final AtomicLong wakeAtNanos = new AtomicLong(NEVER);
     private volatile boolean isOpen = true;
@@ -71,6 +74,9 @@ public final class ProbeLoop implements Runnable {
      * not time out.
      */
     private long loginTimeoutsSinceNanos = NEVER;
+    /** Why the server has rejected the password, if that was the result of the last login that did not time out. */
+    private @Nullable ReadingExplanation lastRefusal;
+
     /** When the next connection attempt is due. */
     private volatile long connectNanos = AT_ONCE;
     /** This server's slot in the node-wide rate limit for connection attempts; {@link #NEVER} if none is reserved. */
@@ -101,14 +107,14 @@ public final class ProbeLoop implements Runnable {
             ProbeThreads threads,
             TimeSource moments,
             RandomGenerator random,
-            boolean isStaticAddress) {
+            boolean renewsLogins) {
         this.server = server;
         this.store = store;
         this.connector = connector;
         this.threads = threads;
         this.moments = moments;
         this.reconnects = new ReconnectSchedule(random);
-        this.isStaticAddress = isStaticAddress;
+        this.renewsLogins = renewsLogins;
     }
 
     public InstanceKey server() {
@@ -227,6 +233,7 @@ public final class ProbeLoop implements Runnable {
                             () -> shouldKeepWaitingForLogin(beganNanos + loginWaitNanos))
                     .call(() -> connector.reconnect(brokenSession, server));
             loginTimeoutsSinceNanos = NEVER;
+            lastRefusal = null;
             brokenSession = null;
             session = newSession;
             connectedNanos = now();
@@ -236,24 +243,37 @@ public final class ProbeLoop implements Runnable {
         } catch (ServerException lost) {
             loginTimeoutsSinceNanos =
                     lost.kind() != ProbeFailureKind.TIMEOUT ? NEVER : Math.min(loginTimeoutsSinceNanos, beganNanos);
-            throw lost;
+            if (lost.kind() != ProbeFailureKind.TIMEOUT) {
+                lastRefusal = lost.reason().cause() == KnownProblem.WRONG_PASSWORD ? lost.reason() : null;
+            }
+            throw addLastRefusal(lost);
         }
     }
 
     /**
-     * Returns whether to keep waiting for a database login that hangs, rather than to open a new connection. While the
-     * wait continues, the server is reported to the store as timed out.
+     * Reports a late login to the store as a timeout, and returns whether to wait for that login even beyond its {@link
+     * LoginTimeout}, rather than to open a new connection.
      */
     private boolean shouldKeepWaitingForLogin(long untilNanos) {
         long nowNanos = now();
-        boolean waits = isOpen && !isRetryRequested && nowNanos < untilNanos;
-        if (waits) {
+        if (isOpen) {
             store.onConnectionFailed(
                     this,
-                    new ServerException(ProbeFailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON),
+                    addLastRefusal(
+                            new ServerException(ProbeFailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON)),
                     nowNanos);
         }
-        return waits;
+        return isOpen && !isRetryRequested && nowNanos < untilNanos;
+    }
+
+    /** MySQL's {@code connection_control} delays logins after wrong passwords, which must not hide the wrong password. */
+    private ServerException addLastRefusal(ServerException failure) {
+        return lastRefusal == null || failure.kind() != ProbeFailureKind.TIMEOUT
+                ? failure
+                : new ServerException(
+                        failure.kind(),
+                        lastRefusal.withPrefixAndSuffix(LoginTimeout.AFTER_REFUSAL, ""),
+                        failure.retryPolicy());
     }
 
     /** Handles a failed or lost connection, and returns the instant of the next connection attempt. */
@@ -287,7 +307,7 @@ public final class ProbeLoop implements Runnable {
 
     /** Returns whether a proxy at the server's address now forwards new connections to another server. */
     private boolean hasAddressMoved(DatabaseSession connected) throws ServerException {
-        if (moveDetector == null && isStaticAddress && hasCompletedRound && connected instanceof SqlSession working) {
+        if (moveDetector == null && renewsLogins && hasCompletedRound && connected instanceof SqlSession working) {
             moveDetector = new MovedAddressDetector(server, working, connector, threads, connectedNanos);
         }
         boolean hasMoved = moveDetector != null && moveDetector.hasAddressMoved(now());

@@ -2,6 +2,7 @@ package dev.freno.server.stores.probe;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.LoginQueue;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -16,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Starts one probe thread for each server, and holds the rate limits and byte counts that these threads share. Thread-safe.
+ * Starts one probe thread for each server, and holds the limits and byte counts that these threads share. Thread-safe.
  *
  * <p>A probe is cheaper on a platform thread, but under CPU pressure hundreds of such threads starve the JIT compiler,
  * the threads that answer checks, and lock holders. So beyond 200 servers, virtual threads are used. The primary of
@@ -74,6 +75,7 @@ public class ProbeThreads implements AutoCloseable {
     private static final int MAX_SILENCES = 10_000;
 
     private final TimeSource moments;
+    private final ConnectionBudget connections;
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicLong connectNanos = new AtomicLong();
     private final AtomicLong retryNanos = new AtomicLong();
@@ -91,7 +93,16 @@ public class ProbeThreads implements AutoCloseable {
     private record UnresponsivePeriod(long sinceNanos, long lastNanos) {}
 
     public ProbeThreads(TimeSource moments) {
+        this(moments, ConnectionBudget.forService(moments));
+    }
+
+    public ProbeThreads(TimeSource moments, ConnectionBudget connections) {
         this.moments = moments;
+        this.connections = connections;
+    }
+
+    public ConnectionBudget connections() {
+        return connections;
     }
 
     /**
@@ -228,5 +239,6 @@ public class ProbeThreads implements AutoCloseable {
     @Override
     public void close() {
         var _ = dnsExecutor.shutdownNow();
+        connections.close();
     }
 }

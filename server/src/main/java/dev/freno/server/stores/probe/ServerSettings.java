@@ -5,6 +5,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreKind.DatabaseSettings;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.ServerLoginProvider;
 import dev.freno.server.sources.KnownStandbys;
@@ -41,6 +42,11 @@ public interface ServerSettings extends DatabaseSettings {
     /** Returns the configured address of the primary; null if the primary is found from the replication status. */
     default @Nullable InstanceKey primary() {
         return null;
+    }
+
+    /** Returns whether a server's shutdown can wait for open sessions, and shows only in the refusal of a new login. */
+    default boolean shutdownWaitsForSessions() {
+        return false;
     }
 
     /** Returns the logical replication slots of PostgreSQL whose lag the store measures. */
@@ -108,6 +114,11 @@ public interface ServerSettings extends DatabaseSettings {
 
         /** Sets whether host discovery names the primary, so that the replication status is optional. */
         default void setPrimaryAssumed(boolean isAssumed) {}
+
+        /** Returns a connector whose connections count towards a store's limit. The result supports only logins. */
+        default DatabaseConnector within(ConnectionBudget.Share share) {
+            return server -> share.call(() -> connect(server));
+        }
 
         /**
          * Reconnects, and first kills any query that the lost session left running, so that queries do not pile up on a

@@ -56,8 +56,15 @@ public abstract class SqlSession implements DatabaseSession {
     public final boolean killQueryOf(DatabaseSession earlier) throws ServerException {
         // If the statement that kills the old query is rejected, treat the query as ended. Only a proxy rejects that
         // statement, and a proxy itself ends the queries that its clients leave behind.
-        return !(earlier instanceof SqlSession earlierSession)
-                || runQuery(() -> connection.killSessionOfOldConnection(earlierSession.connection), refusal -> true);
+        if (!(earlier instanceof SqlSession earlierSession)) {
+            return true;
+        }
+        boolean hasEnded =
+                runQuery(() -> connection.killSessionOfOldConnection(earlierSession.connection), refusal -> true);
+        if (hasEnded) {
+            earlierSession.connection.markSessionEnded();
+        }
+        return hasEnded;
     }
 
     /**

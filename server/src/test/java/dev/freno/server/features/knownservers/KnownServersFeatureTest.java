@@ -14,6 +14,7 @@ import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.NodeFeature;
 import dev.freno.server.group.MemberStatus;
 import dev.freno.server.http.TestNode;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.sources.replication.KnownClusterFile;
 import dev.freno.server.sources.replication.ReplicationDiscovery;
@@ -52,6 +53,7 @@ class KnownServersFeatureTest {
                 (HostDiscoverySettings.Replication) store.source(),
                 new KnownClusterFile(null, store.spec().key()),
                 () -> Rules.NONE,
+                ConnectionBudget.forService(owner.moments),
                 owner.moments);
     }
 

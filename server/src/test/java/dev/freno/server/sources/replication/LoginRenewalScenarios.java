@@ -9,6 +9,7 @@ import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.FaultProxy;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.LoginTimeout;
 import dev.freno.server.net.LoginTls;
 import dev.freno.server.net.ServerLogin;
 import dev.freno.server.stores.mysql.MySqlSettings;
@@ -77,14 +78,15 @@ abstract class LoginRenewalScenarios {
                 resolvedAddress,
                 tls,
                 ServerLogin.ClearTextPassword.REFUSED,
-                Map.of("allowPublicKeyRetrieval", "true"));
+                Map.of("allowPublicKeyRetrieval", "true"),
+                LoginTimeout.OF_STORE);
     }
 
     void startNodes(int count) {
         MySqlSettings settings =
                 new MySqlSettings("", Secret.NONE, "", TlsSettings.DISABLED, null, List.of(), _ -> currentLogin());
         for (int node = 0; node < count; node++) {
-            pollers.add(new ServerPoller<>(settings, MySqlReportReader::read, () -> new Moment(nowNanos.get(), 0)));
+            pollers.add(ServerPollerTest.createPoller(settings, () -> new Moment(nowNanos.get(), 0)));
         }
         countLoginsInRounds(1);
     }

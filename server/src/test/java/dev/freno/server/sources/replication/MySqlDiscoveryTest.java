@@ -10,9 +10,11 @@ import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
+import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.HostDiscoverySettings.Replication;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.sources.DiscoveredHosts;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.ScriptedAddress.Server;
@@ -56,9 +58,14 @@ class MySqlDiscoveryTest {
     private void startDiscovery(ScriptedAddress seed, Duration forgetAfter) {
         var login = new MySqlSettings("freno", new Secret("pw"), "", TlsSettings.DISABLED, null, List.of(), null);
         var settings = new Replication(
-                List.of(seed.key()), List.of(), forgetAfter, true, new Replication.Store(STORE, login, List.of()));
-        discovery = new ReplicationDiscovery(
-                settings, file, () -> rules, () -> new Moment(nowMillis.get() * 1_000_000, nowMillis.get()));
+                List.of(seed.key()),
+                List.of(),
+                forgetAfter,
+                true,
+                new Replication.Store(STORE, login, List.of(), Duration.ofSeconds(1)));
+        TimeSource moments = () -> new Moment(nowMillis.get() * 1_000_000, nowMillis.get());
+        discovery =
+                new ReplicationDiscovery(settings, file, () -> rules, ConnectionBudget.forService(moments), moments);
         assertThat(findProblems()).isEmpty();
     }
 

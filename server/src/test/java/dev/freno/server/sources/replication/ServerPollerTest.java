@@ -8,6 +8,7 @@ import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.mysql.MySqlSettings;
@@ -25,10 +26,17 @@ class ServerPollerTest {
     private final AtomicLong nowNanos = new AtomicLong();
     private final ScriptedMySqlServer server = ScriptedMySqlServer.of("8.4.0", _ -> ScriptedMySqlServer.number("1"))
             .requestingCleartextPassword();
-    private final ServerPoller<MySqlReport> poller = new ServerPoller<>(
+    private final ServerPoller<MySqlReport> poller = createPoller(
             new MySqlSettings("freno", new Secret("pw"), "", TlsSettings.DISABLED, null, List.of(), null),
-            MySqlReportReader::read,
             () -> new Moment(nowNanos.get(), 0));
+
+    static ServerPoller<MySqlReport> createPoller(DiscoveryLogin login, TimeSource moments) {
+        var connections = ConnectionBudget.forService(moments).shareOf("shop", ConnectionBudget.Purpose.MONITORING);
+        return new ServerPoller<>(
+                new DiscoveryConnector(login, Duration.ofSeconds(1), connections, moments),
+                MySqlReportReader::read,
+                moments);
+    }
 
     @AfterEach
     void close() {
@@ -113,8 +121,7 @@ class ServerPollerTest {
                 return false;
             }
         };
-        try (ServerPoller<MySqlReport> downPoller =
-                new ServerPoller<>(unreachable, MySqlReportReader::read, () -> new Moment(nowNanos.get(), 0))) {
+        try (ServerPoller<MySqlReport> downPoller = createPoller(unreachable, () -> new Moment(nowNanos.get(), 0))) {
             for (int second = 0; second < 20; second++) {
                 downPoller.startRound();
                 downPoller.poll(List.of(server.key()));

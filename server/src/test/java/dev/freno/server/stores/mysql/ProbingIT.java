@@ -93,8 +93,8 @@ class ProbingIT {
             int before = store.failureCount();
             Eventually.eventually("more attempts", () -> store.failureCount() >= before + 3);
             assertThat(Sockets.tcpStatesToPort(replica.port()))
-                    .as("sockets towards the frozen server")
-                    .hasSizeLessThanOrEqualTo(1);
+                    .as("the abandoned session, which the frozen server still counts, and one login")
+                    .hasSizeLessThanOrEqualTo(2);
             lab.repairReplica(0);
             store.awaitValue(replica);
         }

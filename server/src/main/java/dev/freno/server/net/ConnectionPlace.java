@@ -1,0 +1,192 @@
+package dev.freno.server.net;
+
+import dev.freno.server.net.ConnectionBudget.Purpose;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * One connection's place in a {@link ConnectionBudget}. When the connection's user closes the socket, the place keeps it
+ * open on a virtual thread, until the server closes its end. Thread-safe.
+ */
+final class ConnectionPlace {
+    /** Above 32 minutes, the longest delay of {@code connection_control} that the CIS benchmark recommends. */
+    private static final Duration LIMIT_IN_SERVER = Duration.ofHours(1);
+
+    /** The limit for a connection on which the server runs nothing. Behind a proxy, that server may have been replaced. */
+    private static final Duration LIMIT_WITHOUT_WORK = Duration.ofMinutes(15);
+
+    private final ConnectionBudget budget;
+    private final ConnectionBudget.Server server;
+    private final SocketAddress address;
+    private final Purpose purpose;
+    private final DatabaseSocket socket;
+    private final long takenNanos;
+    private final AtomicReference<State> state = new AtomicReference<>(State.LOGGING_IN);
+
+    /** Whether another login has worked, or an operator has reloaded the configuration, since this login began. */
+    private volatile boolean isOutdated;
+
+    private enum State {
+        LOGGING_IN,
+        OPEN,
+        /** Given up before the server's first byte. The server may be frozen, or look up the client's name. */
+        SILENT_LOGIN,
+        /** Given up after the server had begun the login. */
+        HANGING_LOGIN,
+        HANGING_QUERY,
+        /** Closed while no response was outstanding. */
+        LOGGING_OUT,
+        RELEASED
+    }
+
+    ConnectionPlace(
+            ConnectionBudget budget,
+            ConnectionBudget.Server server,
+            SocketAddress address,
+            Purpose purpose,
+            DatabaseSocket socket,
+            long takenNanos) {
+        this.budget = budget;
+        this.server = server;
+        this.address = address;
+        this.purpose = purpose;
+        this.socket = socket;
+        this.takenNanos = takenNanos;
+    }
+
+    ConnectionBudget.Server server() {
+        return server;
+    }
+
+    SocketAddress address() {
+        return address;
+    }
+
+    Purpose purpose() {
+        return purpose;
+    }
+
+    long takenNanos() {
+        return takenNanos;
+    }
+
+    boolean isLoggingIn() {
+        return state.get() == State.LOGGING_IN;
+    }
+
+    boolean hasHangingQuery() {
+        return state.get() == State.HANGING_QUERY;
+    }
+
+    /** Returns whether the socket's user has closed it, although this place may still keep it open. */
+    boolean isGivenUp() {
+        State present = state.get();
+        return present != State.LOGGING_IN && present != State.OPEN;
+    }
+
+    boolean delaysLogins() {
+        State present = state.get();
+        return !isOutdated && (present == State.SILENT_LOGIN || present == State.HANGING_LOGIN);
+    }
+
+    /** Returns whether the socket still needs this place. */
+    boolean recordLogin() {
+        state.compareAndSet(State.LOGGING_IN, State.OPEN);
+        budget.placesBeside(this).forEach(ConnectionPlace::assumeServerResponds);
+        boolean keepsPlace = purpose == Purpose.MONITORING || purpose == Purpose.OPTIONAL;
+        if (!keepsPlace) {
+            budget.remove(this);
+        }
+        return keepsPlace;
+    }
+
+    /**
+     * Records that the TCP connection could not be opened. The server is then down or cut off, and the end of its other
+     * connections would never arrive.
+     */
+    void recordUnreachable() {
+        budget.placesBeside(this).forEach(ConnectionPlace::releaseIfGivenUp);
+        release();
+    }
+
+    /** A server that responds has ended the connections on which it runs nothing, unless a firewall has dropped those. */
+    void assumeServerResponds() {
+        State present = state.get();
+        if (present == State.SILENT_LOGIN || present == State.LOGGING_OUT) {
+            release();
+        }
+        isOutdated = true;
+    }
+
+    /** Closes a connection that has logged in, from another thread than its user's. Returns whether it was open. */
+    boolean closeIfOpen() {
+        boolean isOpen = state.get() == State.OPEN;
+        if (isOpen) {
+            giveUp();
+        }
+        return isOpen;
+    }
+
+    /** Keeps the socket open until the server has closed it. Returns at once. */
+    void giveUp() {
+        State before = state.get();
+        if (before != State.LOGGING_IN && before != State.OPEN) {
+            return;
+        }
+        State next = stateAfterClose(before);
+        if (socket.hasServerClosed()
+                || budget.isClosed()
+                || (next == State.SILENT_LOGIN && purpose == Purpose.BACKEND)) {
+            release();
+        } else if (state.compareAndSet(before, next)) {
+            Thread.ofVirtual().name("freno-closing " + server.address()).start(() -> awaitServer(next));
+        }
+    }
+
+    private State stateAfterClose(State before) {
+        if (!socket.isResponseOverdue()) {
+            return State.LOGGING_OUT;
+        }
+        if (before == State.OPEN) {
+            return State.HANGING_QUERY;
+        }
+        return socket.hasReceivedData() ? State.HANGING_LOGIN : State.SILENT_LOGIN;
+    }
+
+    private void awaitServer(State closedAs) {
+        boolean isServerWorking = closedAs == State.HANGING_LOGIN || closedAs == State.HANGING_QUERY;
+        Duration limit = isServerWorking ? LIMIT_IN_SERVER : LIMIT_WITHOUT_WORK;
+        try {
+            socket.detectDeadPeer();
+            // A proxy would answer a half-close by closing both sides, while the login still hangs behind it. A query
+            // gets
+            // its half-close at once, because some waits end with their client, and the next connection kills the
+            // others.
+            boolean isLogin = closedAs == State.SILENT_LOGIN || closedAs == State.HANGING_LOGIN;
+            boolean isOpen = !isLogin || socket.discardData(limit);
+            socket.halfClose();
+            while (isOpen) {
+                isOpen = socket.discardData(limit);
+            }
+        } catch (IOException broken) {
+            // The limit has passed, the server has reset the connection, or the place has been released.
+        } finally {
+            release();
+        }
+    }
+
+    void releaseIfGivenUp() {
+        if (isGivenUp()) {
+            release();
+        }
+    }
+
+    private void release() {
+        if (state.getAndSet(State.RELEASED) != State.RELEASED) {
+            socket.closeAtOnce();
+            budget.remove(this);
+        }
+    }
+}

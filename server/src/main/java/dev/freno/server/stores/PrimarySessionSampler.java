@@ -26,6 +26,9 @@ final class PrimarySessionSampler {
     private static final long NOT_COUNTED = -1;
     private static final double NANOS_PER_SECOND = 1e9;
 
+    /** Stands for a CPU query that was left out after a failure. The duration of the count then replaces its duration. */
+    private static final TimedQuery NOT_SENT = new TimedQuery(NOT_COUNTED, 0);
+
     private final LiveStore live;
     private final ProbedServers servers;
     private final ProbeIntervals intervals;
@@ -140,8 +143,8 @@ final class PrimarySessionSampler {
         chunksBefore = live.turns().possibleChunks();
     }
 
-    void recordCpuQuery(long askedNanos, long nowNanos) {
-        cpuQuery = new TimedQuery(askedNanos, nowNanos - askedNanos);
+    void recordCpuQuery(boolean wasSent, long askedNanos, long nowNanos) {
+        cpuQuery = wasSent ? new TimedQuery(askedNanos, nowNanos - askedNanos) : NOT_SENT;
     }
 
     void recordResult(ProbedServer server, ProbeResult.SessionResult result, long askedNanos, long nowNanos) {
@@ -149,7 +152,8 @@ final class PrimarySessionSampler {
             return; // the server was demoted during the query
         }
         TimedQuery countQuery = new TimedQuery(askedNanos, nowNanos - askedNanos);
-        List<TimedQuery> queries = cpuQuery == null ? List.of(countQuery) : List.of(cpuQuery, countQuery);
+        List<TimedQuery> queries =
+                cpuQuery == null || cpuQuery.equals(NOT_SENT) ? List.of(countQuery) : List.of(cpuQuery, countQuery);
         cpuQuery = null;
         followPrimary(server);
         countedNanos = queries.getFirst().askedNanos;

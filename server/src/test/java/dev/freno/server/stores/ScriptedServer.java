@@ -211,7 +211,7 @@ class ScriptedServer {
             public ProbeResult.CpuQuery runCpuQuery() {
                 cpuQueries++;
                 duringCpuQuery.run();
-                return new ProbeResult.CpuQuery();
+                return new ProbeResult.CpuQuery(true);
             }
 
             @Override

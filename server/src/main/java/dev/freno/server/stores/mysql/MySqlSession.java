@@ -5,6 +5,7 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.net.Backoff;
 import dev.freno.server.net.MySqlAccountState;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
@@ -39,6 +40,10 @@ final class MySqlSession extends SqlSession {
     /** Below this {@code max_user_connections}, a connection for byte counts could take the one that a job needs. */
     private static final int SUFFICIENT_CONNECTIONS = 5;
 
+    /** Each timeout of that query delays the primary's position, and on MySQL costs the connection. */
+    private static final Backoff.Pauses AFTER_FAILED_CPU_QUERY =
+            new Backoff.Pauses(Duration.ofSeconds(5), Duration.ofMinutes(5));
+
     private static final long NEVER = Long.MIN_VALUE;
 
     private final MySqlConnection connection;
@@ -50,6 +55,7 @@ final class MySqlSession extends SqlSession {
     private final AuroraReaders auroraReaders = new AuroraReaders(AuroraReaders.Engine.MYSQL);
     private final TimeSource moments;
     private final AtomicLong reconnectDelayNanos;
+    private final Backoff cpuQueryBackoff;
     private long deniedSinceNanos = NEVER;
     private @Nullable MySqlAccountState accountWhenDenied;
     /** The result of {@code CURRENT_USER()}; null until an advice needs it. */
@@ -65,7 +71,8 @@ final class MySqlSession extends SqlSession {
             Map<MetricQuery.HeartbeatQuery, HeartbeatLagReader> heartbeats,
             PermanentGtidGaps gaps,
             FilteredGtidDomains filteredDomains,
-            AtomicLong reconnectDelayNanos) {}
+            AtomicLong reconnectDelayNanos,
+            Backoff cpuQueryBackoff) {}
 
     /**
      * Creates the session for a new connection.
@@ -89,6 +96,7 @@ final class MySqlSession extends SqlSession {
         this.metrics = new MySqlMetricReader(connection, dialect, replication, sessionCounter, shared.heartbeats);
         this.moments = moments;
         this.reconnectDelayNanos = shared.reconnectDelayNanos;
+        this.cpuQueryBackoff = shared.cpuQueryBackoff;
     }
 
     @Override
@@ -150,7 +158,20 @@ final class MySqlSession extends SqlSession {
 
     @Override
     public ProbeResult.CpuQuery runCpuQuery() throws ServerException {
-        return runMetricQuery(sessionCounter::runCpuQuery, _ -> new ProbeResult.CpuQuery());
+        if (!cpuQueryBackoff.isDue(moments.now().nanos())) {
+            return new ProbeResult.CpuQuery(false);
+        }
+        boolean hasSucceeded = false;
+        try {
+            hasSucceeded = runMetricQuery(() -> sessionCounter.runCpuQuery().rowCount() > 0, _ -> false);
+        } finally {
+            if (hasSucceeded) {
+                cpuQueryBackoff.reset();
+            } else {
+                cpuQueryBackoff.recordFailure(moments.now().nanos(), AFTER_FAILED_CPU_QUERY);
+            }
+        }
+        return new ProbeResult.CpuQuery(true);
     }
 
     @Override

@@ -4,9 +4,9 @@ import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ProcessListRow;
+import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.ReplicationThreads;
 import dev.freno.server.stores.probe.ProbeResult.ActiveSessions;
-import dev.freno.server.stores.probe.ProbeResult.CpuQuery;
 import dev.freno.server.stores.probe.ProbeResult.SessionResult;
 import dev.freno.server.stores.probe.ProbeResult.UncountedSessions;
 import java.sql.SQLException;
@@ -78,9 +78,8 @@ final class MySqlSessionCounter {
     }
 
     /** Runs the query of the coarse count, for which the server computes all its status variables. */
-    CpuQuery runCpuQuery() throws SQLException {
-        connection.query(RUNNING_THREADS);
-        return new CpuQuery();
+    QueryResult runCpuQuery() throws SQLException {
+        return connection.query(RUNNING_THREADS);
     }
 
     /** Counts the active sessions that do not wait for a lock. Fails without {@code PROCESS}. */

@@ -6,6 +6,7 @@ import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.StoreKind.MetricDefaults;
 import dev.freno.server.config.TlsSettings;
+import dev.freno.server.net.Backoff;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlConnector;
 import dev.freno.server.net.MySqlFailure;
@@ -167,6 +168,7 @@ public record MySqlSettings(
                 new PermanentGtidGaps(),
                 new FilteredGtidDomains(),
                 new ConcurrentHashMap<>(),
+                new Backoff(),
                 primary != null,
                 new AtomicBoolean(),
                 moments);
@@ -177,6 +179,7 @@ public record MySqlSettings(
      *
      * @param heartbeats the readers of each heartbeat table by server, kept across connections and reloads
      * @param reconnectDelayNanos for each server, how long to keep its next connection if that lacks privileges
+     * @param cpuQueryBackoff one for the store, because only its primary gets that query
      */
     record StoreConnector(
             MySqlConnector login,
@@ -185,6 +188,7 @@ public record MySqlSettings(
             PermanentGtidGaps gaps,
             FilteredGtidDomains filteredDomains,
             Map<InstanceKey, AtomicLong> reconnectDelayNanos,
+            Backoff cpuQueryBackoff,
             boolean isPrimaryConfigured,
             AtomicBoolean isPrimaryAssumed,
             TimeSource moments)
@@ -215,7 +219,8 @@ public record MySqlSettings(
                         server,
                         connection,
                         queries,
-                        new MySqlSession.SharedSessionState(serverHeartbeats, gaps, filteredDomains, reconnectDelay),
+                        new MySqlSession.SharedSessionState(
+                                serverHeartbeats, gaps, filteredDomains, reconnectDelay, cpuQueryBackoff),
                         () -> isPrimaryConfigured || isPrimaryAssumed.get(),
                         moments);
             } catch (IOException unreachable) {

@@ -51,7 +51,7 @@ public interface DatabaseSession extends AutoCloseable {
 
     /** Runs a query that needs about a millisecond of CPU time, whatever the other sessions run. Ignores a rejection. */
     default ProbeResult.CpuQuery runCpuQuery() throws ServerException {
-        return new ProbeResult.CpuQuery();
+        return new ProbeResult.CpuQuery(false);
     }
 
     /**

@@ -36,8 +36,12 @@ public sealed interface ProbeResult {
 
     record UncountedSessions(String error) implements SessionResult {}
 
-    /** Has no value, because only the duration of the probe matters. */
-    record CpuQuery() implements ProbeResult {}
+    /**
+     * Has no value, because only the duration of the probe matters.
+     *
+     * @param wasSent false during the pause after a failure of the query
+     */
+    record CpuQuery(boolean wasSent) implements ProbeResult {}
 
     /** Runs a probe on a session, and blocks until the server has answered. */
     static ProbeResult runProbe(ProbeRequest request, DatabaseSession session, long askedNanos) throws ServerException {

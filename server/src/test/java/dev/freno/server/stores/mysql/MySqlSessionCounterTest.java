@@ -4,6 +4,7 @@ import static dev.freno.server.stores.mysql.ScriptedMySqlServer.number;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.MetricReading;
+import dev.freno.core.time.Moment;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,6 +109,25 @@ class MySqlSessionCounterTest {
         assertThat(server.queries())
                 .filteredOn(sql -> sql.contains("innodb_trx"))
                 .hasSize(1);
+    }
+
+    /** A query that kept timing out was sent again before each count, and on each new connection. */
+    @Test
+    void cpuQueryIsLeftOutAfterAFailureAlsoOnTheNextConnection() throws ServerException {
+        AtomicLong nowNanos = new AtomicLong();
+        var connector = new MySqlSettings("freno", new Secret("secret"), "", TlsSettings.DISABLED, null, List.of())
+                .newConnector(Duration.ofSeconds(30), () -> new Moment(nowNanos.get(), 0));
+        answers.put("Threads_running", new Answer.Refusal(1969, "70100", "max_statement_time exceeded"));
+        List<Integer> sentSeconds = new ArrayList<>();
+        for (int second = 0; second < 40; second += 5) {
+            nowNanos.set(Duration.ofSeconds(second).toNanos());
+            try (DatabaseSession next = connector.connect(server.key())) {
+                if (next.runCpuQuery().wasSent()) {
+                    sentSeconds.add(second);
+                }
+            }
+        }
+        assertThat(sentSeconds).containsExactly(0, 5, 15, 35);
     }
 
     @Test

@@ -137,7 +137,10 @@ interface PrintedValuesContract {
     default void keysInProgressErrorsAndAdviceFindTheirRows(String kind) throws SQLException {
         createThings(kind, true);
         ChangeTask task = new ChangeTask.Update("things", "flag = flag + 1", "true");
-        assertFindsRow(runOneChunk(database().createJob(task)).lastKey(), 100);
+        assertThat(runOneChunk(database().createJob(task)).lastKey())
+                .as("the plain value for programs")
+                .isNotEmpty()
+                .doesNotEndWith("'");
 
         ChangeJob resumed = database().createJob(task);
         assertFindsRow(((StepResult.JobReady) resumed.runNextStep()).lastKey(), 100);
@@ -163,7 +166,7 @@ interface PrintedValuesContract {
         ChangeTask copy =
                 new ChangeTask.Statements("things", List.of("INSERT INTO copies SELECT n FROM things WHERE {chunk}"));
 
-        assertFindsRow(runOneChunk(database().createJob(copy)).lastKey(), 100);
+        runOneChunk(database().createJob(copy));
         assertFindsRow(((StepResult.JobReady) database().createJob(copy).runNextStep()).lastKey(), 100);
     }
 

@@ -237,7 +237,7 @@ public final class ChunkExecutor {
                 position.seen(),
                 position.estimatedRows(),
                 position.changed(),
-                lastKeyText(),
+                positions.joinValues(position),
                 Duration.ofNanos(System.nanoTime() - startNanos),
                 position.finished() && !needsCleanup,
                 TableRowCount.sum(plan.initialTableRowCounts(), position.tables()),

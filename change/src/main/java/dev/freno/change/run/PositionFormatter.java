@@ -45,6 +45,14 @@ record PositionFormatter(@Nullable TableKey key, SqlLiterals literals) {
         return key == null || doneTo == null ? "" : key.format(RowKey.decode(doneTo), literals);
     }
 
+    /** Like {@link #format}, but for programs: the plain values, separated by commas. */
+    String joinValues(JobPosition position) {
+        String doneTo = position.doneTo();
+        return key == null || doneTo == null
+                ? ""
+                : String.join(", ", RowKey.decode(doneTo).parts());
+    }
+
     /** Returns the values of a saved key without parentheses, even if the job would now use another key or table. */
     static String formatSavedKey(Connection connection, ChangePlan plan, SavedCheckpoint saved, RowKey key)
             throws SQLException {

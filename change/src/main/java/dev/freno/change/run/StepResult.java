@@ -90,7 +90,7 @@ public sealed interface StepResult {
      * @param seen the number of rows in those chunks
      * @param estimatedRows the estimated total number of rows to examine; 0 if unknown
      * @param changed the number of rows that the job's first statement has changed
-     * @param lastKey the key up to which all rows are processed, for messages
+     * @param lastKey the key up to which all rows are processed, as plain values: users of {@code ChunkedJob} can parse it
      * @param time the duration of this step
      * @param isLast whether the job is finished
      * @param tables the number of changed rows in each table

@@ -12,8 +12,7 @@ import java.time.Duration;
  * @param seen the number of rows in the completed chunks
  * @param about the database's estimate of the total number of rows, or 0 if there is no estimate
  * @param changed the number of rows that the job's first statement has changed
- * @param at the primary key up to which all rows are processed, as an SQL literal such as {@code 42} or {@code ('eu', 42)}, or
- *     empty at the start
+ * @param at the primary key up to which all rows are processed, or empty at the start
  * @param time the time since the job was started or resumed
  * @param finished whether the job is complete
  */

@@ -82,7 +82,7 @@ record SimulatedNetwork(SimulatedCluster world, RandomGenerator random, LagMetho
         SimulatedSession session = new SimulatedSession(server);
         boolean isGreeted = session.sendProbe(() -> true);
         while (!isGreeted
-                && TimeLimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN.get().getAsBoolean()) {
+                && TimeLimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN.get().test("no answer in time")) {
             isGreeted = session.sendProbe(() -> true);
         }
         if (!isGreeted) {

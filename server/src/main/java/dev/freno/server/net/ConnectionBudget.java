@@ -7,8 +7,10 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Limits the connections of one node or job to {@value #MAX_CONNECTIONS} for each store and server, as the server counts
@@ -27,14 +29,20 @@ public final class ConnectionBudget implements AutoCloseable {
     /** The pause after the newest unfinished login, for one and for two abandoned logins. */
     private static final List<Duration> PAUSES = List.of(Duration.ofSeconds(15), Duration.ofSeconds(45));
 
-    /** A place is usually about to become free, because a renewal replaces its connection. */
+    /** How often a login waits for a free place. The fifth place is usually taken by a renewal, for milliseconds. */
     private static final int WAITS_FOR_PLACE = 10;
 
     private static final long WAIT_MILLIS = 50;
 
+    /** The limit on remembered servers, for hosts that keep getting new addresses. */
+    private static final int MAX_PROXIED_SERVERS = 10_000;
+
     private final TimeSource moments;
     private final boolean yieldsToShutdown;
     private final Map<Server, List<ConnectionPlace>> places = new HashMap<>();
+    /** The servers whose last session came through a proxy. */
+    private final Set<Server> proxiedServers = new HashSet<>();
+
     private boolean isClosed;
 
     /** What a connection is for. */
@@ -46,8 +54,8 @@ public final class ConnectionBudget implements AutoCloseable {
         /** A session of {@code freno change}. Only its login takes a place, because a job has a fixed number of sessions. */
         JOB,
         /**
-         * A session on the MySQL backend, which is treated like a job's. A login that gets no response at all keeps no
-         * place: a proxy may lead the next login to a new primary, and the group has no leader until then.
+         * A session on the MySQL backend. It is treated like a job's session through a proxy, because the group has no leader
+         * until a login reaches the backend's new primary.
          */
         BACKEND
     }
@@ -132,8 +140,8 @@ public final class ConnectionBudget implements AutoCloseable {
             hasRoom = closeOptionalConnection(placesAt(server, addresses)) && awaitRoom(server, addresses, limit);
         }
         if (!hasRoom) {
-            throw new ExhaustedException(
-                    "no answer on earlier connections, and freno opens at most " + MAX_CONNECTIONS);
+            throw new ExhaustedException("no answer on the store's earlier connections, and freno opens at most "
+                    + MAX_CONNECTIONS + " to a server");
         }
         ConnectionPlace place = new ConnectionPlace(
                 this, server, target, share.purpose, socket, moments.now().nanos());
@@ -207,6 +215,17 @@ public final class ConnectionBudget implements AutoCloseable {
 
     synchronized void remove(ConnectionPlace place) {
         places.computeIfPresent(place.server(), (_, taken) -> taken.remove(place) && taken.isEmpty() ? null : taken);
+    }
+
+    synchronized void recordProxy(Server server, boolean isProxied) {
+        if (proxiedServers.size() >= MAX_PROXIED_SERVERS) {
+            proxiedServers.clear();
+        }
+        var _ = isProxied ? proxiedServers.add(server) : proxiedServers.remove(server);
+    }
+
+    synchronized boolean isProxied(Server server) {
+        return proxiedServers.contains(server);
     }
 
     synchronized boolean isClosed() {

@@ -14,7 +14,7 @@ final class ConnectionPlace {
     /** Above 32 minutes, the longest delay of {@code connection_control} that the CIS benchmark recommends. */
     private static final Duration LIMIT_IN_SERVER = Duration.ofHours(1);
 
-    /** The limit for a connection on which the server runs nothing. Behind a proxy, that server may have been replaced. */
+    /** The limit for a connection on which the server has begun no login or query, as while it is frozen. */
     private static final Duration LIMIT_WITHOUT_WORK = Duration.ofMinutes(15);
 
     private final ConnectionBudget budget;
@@ -38,7 +38,11 @@ final class ConnectionPlace {
         HANGING_QUERY,
         /** Closed while no response was outstanding. */
         LOGGING_OUT,
-        RELEASED
+        RELEASED;
+
+        boolean keepsServerBusy() {
+            return this == HANGING_LOGIN || this == HANGING_QUERY;
+        }
     }
 
     ConnectionPlace(
@@ -91,6 +95,10 @@ final class ConnectionPlace {
         return !isOutdated && (present == State.SILENT_LOGIN || present == State.HANGING_LOGIN);
     }
 
+    void recordProxy(boolean isProxied) {
+        budget.recordProxy(server, isProxied);
+    }
+
     /** Returns whether the socket still needs this place. */
     boolean recordLogin() {
         state.compareAndSet(State.LOGGING_IN, State.OPEN);
@@ -111,7 +119,10 @@ final class ConnectionPlace {
         release();
     }
 
-    /** A server that responds has ended the connections on which it runs nothing, unless a firewall has dropped those. */
+    /**
+     * Stops waiting for a logout or a silent login. A server that accepts new logins would have ended those, so a firewall
+     * must have dropped their connections. A hanging login keeps its place, but no longer delays other logins.
+     */
     void assumeServerResponds() {
         State present = state.get();
         if (present == State.SILENT_LOGIN || present == State.LOGGING_OUT) {
@@ -136,12 +147,14 @@ final class ConnectionPlace {
             return;
         }
         State next = stateAfterClose(before);
-        if (socket.hasServerClosed()
-                || budget.isClosed()
-                || (next == State.SILENT_LOGIN && purpose == Purpose.BACKEND)) {
+        // A proxy may lead the next login to another server, and never end the connections to a frozen one.
+        boolean isProxied = purpose == Purpose.BACKEND || budget.isProxied(server);
+        if (socket.hasServerClosed() || budget.isClosed() || (isProxied && !next.keepsServerBusy())) {
             release();
         } else if (state.compareAndSet(before, next)) {
             Thread.ofVirtual().name("freno-closing " + server.address()).start(() -> awaitServer(next));
+        } else {
+            giveUp();
         }
     }
 
@@ -156,14 +169,12 @@ final class ConnectionPlace {
     }
 
     private void awaitServer(State closedAs) {
-        boolean isServerWorking = closedAs == State.HANGING_LOGIN || closedAs == State.HANGING_QUERY;
-        Duration limit = isServerWorking ? LIMIT_IN_SERVER : LIMIT_WITHOUT_WORK;
+
+        Duration limit = closedAs.keepsServerBusy() ? LIMIT_IN_SERVER : LIMIT_WITHOUT_WORK;
         try {
             socket.detectDeadPeer();
-            // A proxy would answer a half-close by closing both sides, while the login still hangs behind it. A query
-            // gets
-            // its half-close at once, because some waits end with their client, and the next connection kills the
-            // others.
+            // A proxy may answer a half-close by closing both sides, while the login still hangs behind it.
+            // A query gets its half-close at once: some waits end with their client, and the others are killed.
             boolean isLogin = closedAs == State.SILENT_LOGIN || closedAs == State.HANGING_LOGIN;
             boolean isOpen = !isLogin || socket.discardData(limit);
             socket.halfClose();

@@ -82,7 +82,9 @@ public final class LoginRenewal {
                             Duration.ofNanos(2 * INTERVAL_NANOS),
                             policy.pauses().longest()));
         }
-        warnOnce(why.text());
+        if (why.cause() != KnownProblem.STARTING_OR_STOPPING) { // freno keeps no connection to such a server
+            warnOnce(why.text());
+        }
     }
 
     private void warnOnce(String reason) {

@@ -18,7 +18,7 @@ public record LoginTimeout(Duration duration, String setting) {
     /** The logins of a configured store. A higher {@code ProbeDeadlineMillis} applies to logins, too. */
     public static final LoginTimeout OF_STORE = new LoginTimeout(DEFAULT, "ProbeDeadlineMillis");
 
-    /** The start of the message for a late login whose predecessor had a wrong password. That error follows. */
+    /** Precedes the error of a wrong password in the message for a later login that hangs. */
     public static final String AFTER_REFUSAL = "the login hangs, and an earlier one was refused: ";
 
     /** Returns the message for a login that has timed out. */
@@ -26,6 +26,11 @@ public record LoginTimeout(Duration duration, String setting) {
         long millis = waited.toMillis();
         return "no answer to the login within " + (millis % 1000 == 0 ? millis / 1000 + " s" : millis + " ms")
                 + advice();
+    }
+
+    /** Returns the message for a login that is late, and for which freno still waits. */
+    public String describeDelay() {
+        return "no answer to the login yet" + advice();
     }
 
     /** Returns the end of a message, which names the setting. */

@@ -47,7 +47,8 @@ public final class MySqlConnection extends SqlConnection {
     private final ServerVersion version;
     private long limitNanos = Long.MAX_VALUE;
     private @Nullable MySqlSessionId sessionId;
-    private @Nullable String userName;
+    /** The result of {@code USER()}, such as {@code freno@10.0.0.7}; null until it is needed. */
+    private @Nullable String userAndHost;
 
     public MySqlConnection(Connection driver, TimeLimitedDatabaseSocket socket, InetAddress address)
             throws SQLException {
@@ -73,10 +74,14 @@ public final class MySqlConnection extends SqlConnection {
 
     /** Returns the name under which the process list shows the sessions of this connection's account. */
     public String readUserName() throws SQLException {
-        if (userName == null) {
-            userName = queryValue("select user()").replaceFirst("@[^@]*$", "");
+        return readUserAndHost().replaceFirst("@[^@]*$", "");
+    }
+
+    private String readUserAndHost() throws SQLException {
+        if (userAndHost == null) {
+            userAndHost = queryValue("select user()");
         }
-        return userName;
+        return userAndHost;
     }
 
     /** Returns the sessions of the process list that pass a filter. Fails instead of taking an empty list for an idle server. */
@@ -120,11 +125,28 @@ public final class MySqlConnection extends SqlConnection {
     void identifySession() throws SQLException {
         try {
             sessionId = MySqlSessionId.of(jdbcConnection(), this::nowNanos);
+            recordProxy(isProxied());
         } catch (SQLException rejected) {
             if (isClosed()) {
                 throw rejected;
             }
         }
+    }
+
+    /** Returns whether the server listens on another port than freno connected to, or sees another IPv4 client address. */
+    private boolean isProxied() throws SQLException {
+        if (sessionId == null) {
+            return true;
+        }
+        if (socket.getPort() == 0) {
+            return false; // a Unix socket
+        }
+        if (!sessionId.server().contains(":" + socket.getPort() + ":")) {
+            return true;
+        }
+        String client = readUserAndHost().replaceFirst("^.*@", "");
+        return client.matches("[\\d.]+")
+                && !client.equals(socket.getLocalAddress().getHostAddress());
     }
 
     /** Records the statement timeout that was set for this session on the server. */

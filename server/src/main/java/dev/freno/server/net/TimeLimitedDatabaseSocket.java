@@ -10,7 +10,7 @@ import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 public class TimeLimitedDatabaseSocket extends DatabaseSocket {
     /**
-     * Is called whenever a login has waited for another period of the socket's time limit. The result decides whether to
+     * Gets a message whenever a login has waited for another period of the socket's time limit. The result decides whether to
      * wait beyond the {@link LoginTimeout}. If this scoped value is not bound, the login fails at that timeout.
      *
      * <p>A frozen server still accepts TCP connections. When it resumes, it counts each abandoned connection as an
      * error, and after {@code max_connect_errors} of them MySQL blocks this machine.
      */
-    public static final ScopedValue<BooleanSupplier> KEEP_WAITING_FOR_LOGIN = ScopedValue.newInstance();
+    public static final ScopedValue<Predicate<String>> KEEP_WAITING_FOR_LOGIN = ScopedValue.newInstance();
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -82,7 +82,7 @@ public class TimeLimitedDatabaseSocket extends DatabaseSocket {
         if (!hasLoginExpired) {
             loginDelay = loginDelay.plus(limit);
             boolean waitsLonger = KEEP_WAITING_FOR_LOGIN.isBound()
-                    && KEEP_WAITING_FOR_LOGIN.get().getAsBoolean();
+                    && KEEP_WAITING_FOR_LOGIN.get().test(loginTimeout.describeDelay());
             hasLoginExpired = !waitsLonger && loginDelay.compareTo(loginTimeout.duration()) >= 0;
         }
         if (hasLoginExpired) {

@@ -199,7 +199,7 @@ class ProbeLoopTest {
                     store.advanceTime(SECOND);
                     waits = TimeLimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN
                             .get()
-                            .getAsBoolean();
+                            .test("no answer in time");
                 }
             }
         };

@@ -4,11 +4,15 @@ import static dev.freno.lab.Eventually.awaitWithInvariant;
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.FaultProxy;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MySqlServer;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
 import dev.freno.lab.TestClusterConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -87,6 +91,24 @@ class HangingLoginsIT {
             return rows.getLong(1);
         } catch (SQLException failed) {
             throw new IllegalStateException(failed);
+        }
+    }
+
+    /** The logins that the proxy held back used up the store's connections, so freno did not find the next server. */
+    @Test
+    void serverBehindAProxyIsFoundAlthoughEarlierLoginsStaySilent() throws IOException {
+        try (PostgresCluster cluster = startPostgres(0);
+                ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                FaultProxy proxy = FaultProxy.startForPort(cluster.primary().port());
+                SeededNode node = SeededNode.ofPostgres(directory, "127.0.0.1:" + proxy.port())) {
+            node.awaitAllowed();
+            proxy.redirectToPort(frozen.getLocalPort());
+            int accepted = proxy.acceptedConnectionCount();
+            proxy.resetConnections();
+            eventually("a fourth silent login", () -> proxy.acceptedConnectionCount() >= accepted + 4);
+            node.awaitRefusal("raise ProbeDeadlineMillis");
+            proxy.redirectToPort(cluster.primary().port());
+            node.awaitAllowed();
         }
     }
 

@@ -33,7 +33,7 @@ final class PolledServer<R extends ServerPoller.Report> {
 
     private static final Backoff.Pauses AFTER_ABORT = ReconnectPolicy.RARELY.pauses();
 
-    /** Above each {@link LoginTimeout}. */
+    /** Longer than any {@link LoginTimeout}, so a wait of this length ends when the login does. */
     private static final Duration UNTIL_LOGIN_ENDS = Duration.ofDays(2);
 
     private final DiscoveryConnector connector;
@@ -199,6 +199,7 @@ final class PolledServer<R extends ServerPoller.Report> {
 
     private PendingLogin startLogin() {
         isRenewalDue = false;
+        // Only a report with all privileges ends this pause, so a login that lacks some counts as a failure, too.
         nextLogin.recordFailure(moments.now().nanos(), AFTER_REFUSAL);
         return connector.startLogin(address, threads);
     }
@@ -207,7 +208,16 @@ final class PolledServer<R extends ServerPoller.Report> {
     private void killAbandonedQuery(SqlConnection open) throws SQLException {
         SqlConnection earlier = abandoned;
         if (earlier != null && earlier.hasHangingQuery()) {
-            if (!open.killSessionOfOldConnection(earlier)) {
+            boolean hasEnded;
+            try {
+                hasEnded = open.killSessionOfOldConnection(earlier);
+            } catch (SQLException failed) {
+                if (open.isClosed()) {
+                    throw failed;
+                }
+                hasEnded = true; // only a proxy rejects the kill, and it ends the queries of clients that have gone
+            }
+            if (!hasEnded) {
                 throw new SQLException("an earlier query hangs on this server and cannot be cancelled");
             }
             earlier.markSessionEnded();

@@ -40,7 +40,7 @@ final class MySqlSession extends SqlSession {
     /** Below this {@code max_user_connections}, a connection for byte counts could take the one that a job needs. */
     private static final int SUFFICIENT_CONNECTIONS = 5;
 
-    /** Each timeout of that query delays the primary's position, and on MySQL costs the connection. */
+    /** Each timeout of the query in {@link #runCpuQuery} delays the primary's position, and on MySQL costs the connection. */
     private static final Backoff.Pauses AFTER_FAILED_CPU_QUERY =
             new Backoff.Pauses(Duration.ofSeconds(5), Duration.ofMinutes(5));
 

@@ -230,7 +230,7 @@ public final class ProbeLoop implements Runnable {
             DatabaseSession newSession = ScopedValue.where(LoginQueue.CURRENT, threads.loginQueue(hasFailed))
                     .where(
                             TimeLimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN,
-                            () -> shouldKeepWaitingForLogin(beganNanos + loginWaitNanos))
+                            detail -> shouldKeepWaitingForLogin(detail, beganNanos + loginWaitNanos))
                     .call(() -> connector.reconnect(brokenSession, server));
             loginTimeoutsSinceNanos = NEVER;
             lastRefusal = null;
@@ -254,13 +254,12 @@ public final class ProbeLoop implements Runnable {
      * Reports a late login to the store as a timeout, and returns whether to wait for that login even beyond its {@link
      * LoginTimeout}, rather than to open a new connection.
      */
-    private boolean shouldKeepWaitingForLogin(long untilNanos) {
+    private boolean shouldKeepWaitingForLogin(String detail, long untilNanos) {
         long nowNanos = now();
         if (isOpen) {
             store.onConnectionFailed(
                     this,
-                    addLastRefusal(
-                            new ServerException(ProbeFailureKind.TIMEOUT, "no answer in time", ReconnectPolicy.SOON)),
+                    addLastRefusal(new ServerException(ProbeFailureKind.TIMEOUT, detail, ReconnectPolicy.SOON)),
                     nowNanos);
         }
         return isOpen && !isRetryRequested && nowNanos < untilNanos;

@@ -115,7 +115,7 @@ public interface ServerSettings extends DatabaseSettings {
         /** Sets whether host discovery names the primary, so that the replication status is optional. */
         default void setPrimaryAssumed(boolean isAssumed) {}
 
-        /** Returns a connector whose connections count towards a store's limit. The result supports only logins. */
+        /** Returns a connector whose connections count towards a store's limit. It has only the methods that log in. */
         default DatabaseConnector within(ConnectionBudget.Share share) {
             return server -> share.call(() -> connect(server));
         }

@@ -187,7 +187,7 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
 
     /** Regression: the job was refused, although the application had only worked off the rows that the job had flagged. */
     @ParameterizedTest
-    @ValueSource(strings = {"range", "listed keys", "key list", "join"})
+    @ValueSource(strings = {"range", "listed keys", "join"})
     void updateThatHasLostItsChangesContinuesOnlyIfItSkipsNoMatchingRow(String form) throws SQLException {
         createFlags(false);
         ChangeTask task = setFlagWith(form);
@@ -205,12 +205,10 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
     }
 
     @Test
-    void updateWithAKeyListIsRefusedIfAnUnlistedRowMatchesAfterItsChangesAreLost() throws SQLException {
+    void updateWithAKeyListIsRefusedAfterItsChangesAreLost() throws SQLException {
         createFlags(false);
         ChangeTask task = setFlagWith("key list");
         stopAndLoseAllChanges(task);
-        executeSql("INSERT INTO flags VALUES (301, 0)");
-
         assertThatIllegalStateException()
                 .isThrownBy(() -> runToEnd(createJob(task)))
                 .withMessageContaining("cannot resume");
@@ -235,17 +233,15 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
         assertThat(job.runNextStep()).isInstanceOf(StepResult.ChunkDone.class);
     }
 
-    /** Regression: the job was refused after a confirmed TRUNCATE, although all new rows were ahead of its checkpoint. */
+    /** Rows that the job had changed got higher keys in the load, and were incremented again. */
     @Test
-    void incrementContinuesAfterALoadWithHigherKeys() throws SQLException {
+    void incrementIsRefusedAfterALoadWithHigherKeys() throws SQLException {
         createFlags(false);
         ChangeTask increment = new ChangeTask.Update("flags", "flag = flag + 1", "true");
         runOneChunk(createJob(increment));
         executeSql("TRUNCATE flags", LOAD + " AND n > 100");
 
-        runToEnd(createJob(increment));
-
-        assertOnlyRowsAfterTheCheckpointHaveFlags();
+        assertJobIsRefused(createJob(increment));
     }
 
     @Test

@@ -573,6 +573,33 @@ abstract class ChangeRunContract {
         }
     }
 
+    /** A reload had undone the first statement, so the second matched no row, and the third deleted all rows. */
+    @Test
+    void scriptIsRefusedIfAReloadHasUndoneItsFinishedStatements(@TempDir Path directory) throws SQLException {
+        String create = "create table mails (id int primary key, state int not null, batch int default 1)";
+        String load = IntStream.rangeClosed(1, 400)
+                .mapToObj(id -> "(" + id + ", 0)")
+                .collect(Collectors.joining(", ", "insert into mails (id, state) values ", ""));
+        String script =
+                "UPDATE mails SET state = 1 WHERE state = 0; UPDATE mails SET state = 2 WHERE state = 1; DELETE FROM mails WHERE state = 0";
+        execute(create);
+        execute(load);
+        try (FrenoProcess job = startChangeCommand(directory, "--max-rate=100", script)) {
+            Eventually.eventually(
+                    "the second statement", () -> queryLong("select count(*) from mails where state = 2") > 0);
+            job.terminate();
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
+        }
+        execute("drop table mails");
+        execute(create.replace("default 1", "default 2"));
+        execute(load);
+        try (FrenoProcess job = startChangeCommand(directory, script)) {
+            assertThat(job.awaitExit()).as(job.logs()).isOne();
+            assertThat(job.logs()).contains("cannot resume");
+        }
+        assertThat(queryLong("select count(*) from mails")).isEqualTo(400);
+    }
+
     /** Regression: the job exited with status 1 if it had changed more rows than its initial count had found. */
     @Test
     void rowsThatBeginToMatchDuringAJobAreReportedWithoutAnError(@TempDir Path directory) throws SQLException {

@@ -17,19 +17,20 @@ import dev.freno.change.sql.BoundStatement;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.table.ChunkRows;
+import dev.freno.change.table.RowKey;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Searches for a row that matches a stopped job's condition, but that the resumed job would not visit. If there is none,
  * resuming is right even if the table was reloaded. After {@code SET state = 'queued' WHERE state = 'failed'}, for example,
  * the application sends the mails, which removes the job's changes, but makes no row match again.
  *
- * <p>The search covers the rows before the checkpoint. A key list is not in the order of the table, so for a job with such
- * a list, the search covers the whole table. Each step reads one chunk without locks, with the timeouts of the job's chunks.
+ * <p>The search covers the rows before the checkpoint. Each step reads one chunk without locks, with the timeouts of the job's chunks.
  *
  * <p>Not thread-safe.
  */
@@ -46,13 +47,14 @@ final class MissedRowSearch {
     private final ChangePlan plan;
     private final Chunker chunker;
     private final ChunkSize size;
-    private final PendingKeys pending;
+    private final Set<RowKey> postponed;
     private JobPosition position;
 
-    /** Returns whether a query can find the rows that the job's statements would change. */
+    /** Returns whether a query can find the rows that the job would change. A key list may name other rows after a reload. */
     static boolean isPossible(ChangePlan plan, Checkpoint checkpoint) {
         return plan.key().supportsKeysetPagination()
-                && (checkpoint.list() != null || checkpoint.position().doneTo() != null)
+                && checkpoint.list() == null
+                && checkpoint.position().doneTo() != null
                 && (plan.matching() != null || MatchingRowCounter.toCountQuery(plan) != null);
     }
 
@@ -66,22 +68,17 @@ final class MissedRowSearch {
         this.chunker = plan.kind() instanceof JobKind.Update
                 ? strategy.chunker(size.keysPerIndexRead(), size.keysPerIndexRead())
                 : new KeysetChunker(transactions, plan.key(), false);
-        this.pending = new PendingKeys(job.store(), checkpoint);
-        this.position = checkpoint.list() == null
-                ? JobPosition.atStart(
-                        Objects.requireNonNull(checkpoint.position().doneTo()), 0)
-                : chunker.startPosition();
+        this.postponed = Set.copyOf(checkpoint.postponed().keys());
+        this.position =
+                JobPosition.atStart(Objects.requireNonNull(checkpoint.position().doneTo()), 0);
     }
 
-    /** Reads one part of the job's key list, or one chunk of the table. After an exception, the step can be repeated. */
+    /** Reads one chunk of the table. After an exception, the step can be repeated. */
     Result runNextStep() throws SQLException {
         if (position.finished()) {
             return Result.NO_ROW_FOUND;
         }
-        if (!pending.isComplete()) {
-            pending.readNextPart(transactions);
-            return Result.UNFINISHED;
-        }
+
         long startNanos = System.nanoTime();
         try {
             Chunker.Chunk chunk = chunker.nextChunk(position, size.rowsPerChunk());
@@ -113,7 +110,7 @@ final class MissedRowSearch {
         if (matching != null) {
             RowSelector selector = new RowSelector(plan, matching, strategy.chunkSql(), false);
             return !selector.selectMatchingRows(connection, matching.where(), rows).stream()
-                    .allMatch(pending::contains);
+                    .allMatch(postponed::contains);
         }
         SqlTemplate query = Objects.requireNonNull(MatchingRowCounter.toCountQuery(plan));
         try (BoundStatement statement = plan.key().prepareChunkStatement(connection, "", query, rows);

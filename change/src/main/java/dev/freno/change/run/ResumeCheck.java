@@ -60,7 +60,6 @@ final class ResumeCheck {
     /**
      * Compares the saved checkpoint with the job's plan and table.
      *
-     * @param typedNanos when the user started the command; see {@link JobOptions}
      * @throws JobStoppedException if resuming would skip rows, and starting over would change rows twice
      */
     static Outcome examineCheckpoint(
@@ -70,7 +69,7 @@ final class ResumeCheck {
             @Nullable TableReloadDetector detector,
             CheckpointStore store,
             @Nullable SavedCheckpoint saved,
-            @Nullable Long typedNanos,
+            JobOptions options,
             Consumer<String> notices)
             throws SQLException {
         if (saved == null) {
@@ -88,6 +87,7 @@ final class ResumeCheck {
             case REPORTED -> {
                 // The job is finished, and its result was printed. Start a new job only if the user started this
                 // command after that. A command that was started earlier is a concurrent run of the same job.
+                Long typedNanos = options.typedNanos();
                 return typedNanos != null && startedAfterPreviousJobEnded(connection, dialect, checkpoint, typedNanos)
                         ? Outcome.NEW_JOB
                         : new Outcome(checkpoint, "");
@@ -113,23 +113,32 @@ final class ResumeCheck {
                         ? Outcome.NEW_JOB
                         : new Outcome(checkpoint, "");
             case POSSIBLY_RELOADED -> new Outcome(checkpoint, describePossibleReload(plan, reload.description()));
-            case RELOADED ->
-                plan.repeatSafety().givesSameResult()
-                        ? startAgain(saved, reload.description(), notices)
-                        : resumeUnlessRowsAreMissed(connection, plan, saved, checkpoint, reload.description());
+            case RELOADED -> {
+                if (!plan.repeatSafety().givesSameResult()) {
+                    throw new JobStoppedException(describeRefusal(connection, plan, saved, reload.description()));
+                }
+                yield startAgain(saved, reload.description(), notices);
+            }
             // Resuming would skip the first rows of a new load, and starting again would overwrite newer values.
-            case UNCLEAR -> resumeUnlessRowsAreMissed(connection, plan, saved, checkpoint, reload.description());
+            case UNCLEAR ->
+                resumeUnlessRowsAreMissed(connection, plan, options, saved, checkpoint, reload.description());
         };
     }
 
     private static Outcome resumeUnlessRowsAreMissed(
-            Connection connection, ChangePlan plan, SavedCheckpoint saved, Checkpoint checkpoint, String problem)
+            Connection connection,
+            ChangePlan plan,
+            JobOptions options,
+            SavedCheckpoint saved,
+            Checkpoint checkpoint,
+            String problem)
             throws SQLException {
         if (!wouldSkipRows(connection, plan, checkpoint)) {
             return new Outcome(checkpoint, "");
         }
         String refusal = describeRefusal(connection, plan, saved, problem);
-        if (!MissedRowSearch.isPossible(plan, checkpoint)) {
+        // A reload also undoes a script's earlier statements. If those made the rows match, none matches now.
+        if (options.followsChangeOfTable() || !MissedRowSearch.isPossible(plan, checkpoint)) {
             throw new JobStoppedException(refusal);
         }
         return new Outcome(checkpoint, "", refusal);

@@ -34,7 +34,7 @@ record ResumePoint(
                     job.detector(),
                     job.store(),
                     saved,
-                    context.options().typedNanos(),
+                    context.options(),
                     context.notices());
             return new ResumePoint(
                     job,

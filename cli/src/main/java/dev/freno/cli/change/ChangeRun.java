@@ -343,7 +343,8 @@ public final class ChangeRun {
                         commandStartNanos,
                         change.timing().chunkTime(),
                         FIXED_CHUNK_ROWS,
-                        change.jobFlags()),
+                        change.jobFlags(),
+                        job.followsChangeOfTable()),
                 job.sessions(),
                 view::printLine);
     }

@@ -51,14 +51,9 @@ public final class KeyListChunker implements Chunker {
     public static List<RowKey> readNextKeys(
             Connection connection, CheckpointStore store, KeyListMetadata list, JobPosition position)
             throws SQLException {
-        List<RowKey> keys =
-                RowKey.decodeOneKeyPerLine(store.readKeyListPart(connection, list.name(), partOf(position)));
+        List<RowKey> keys = RowKey.decodeOneKeyPerLine(
+                store.readKeyListPart(connection, list.name(), parsePartNumberOrOffset(position, 0)));
         return keys.subList(parsePartNumberOrOffset(position, 1), keys.size());
-    }
-
-    /** Returns the number of the list's part in which a position lies. */
-    public static int partOf(JobPosition position) {
-        return parsePartNumberOrOffset(position, 0);
     }
 
     /**
@@ -84,7 +79,7 @@ public final class KeyListChunker implements Chunker {
 
     @Override
     public Chunk nextChunk(JobPosition before, int size) throws SQLException {
-        int part = partOf(before);
+        int part = parsePartNumberOrOffset(before, 0);
         int first = parsePartNumberOrOffset(before, 1);
         if (part != openPart) {
             openKeys = RowKey.decodeOneKeyPerLine(transactions.runReadOnly(

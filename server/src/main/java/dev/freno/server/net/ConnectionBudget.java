@@ -17,7 +17,7 @@ import java.util.Set;
  * them. A server that sleeps in {@code connection_control} or waits for a catalog lock does not notice a closed socket. So
  * a connection that freno gives up keeps its {@link ConnectionPlace} until the server has closed it, too. Thread-safe.
  *
- * <p>Logins that hang must not fill all places, because a corrected password needs two of them. After one abandoned login,
+ * <p>Logins that hang inside the server must not fill all places, because a corrected password needs two of them. After one abandoned login,
  * the next may begin 15 s after the newest attempt, after two 45 s, and after three only when one of them has ended.
  */
 public final class ConnectionBudget implements AutoCloseable {

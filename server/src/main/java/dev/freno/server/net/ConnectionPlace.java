@@ -90,9 +90,9 @@ final class ConnectionPlace {
         return present != State.LOGGING_IN && present != State.OPEN;
     }
 
+    /** A silent login delays no other: a load balancer may have lost it, and a reload frees its place. */
     boolean delaysLogins() {
-        State present = state.get();
-        return !isOutdated && (present == State.SILENT_LOGIN || present == State.HANGING_LOGIN);
+        return !isOutdated && state.get() == State.HANGING_LOGIN;
     }
 
     void recordProxy(boolean isProxied) {

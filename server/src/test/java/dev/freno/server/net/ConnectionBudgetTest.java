@@ -138,19 +138,27 @@ class ConnectionBudgetTest {
 
     @Test
     void abandonedLoginsDelayTheNextOneMoreAndMore() throws Exception {
-        connect().timeOut();
+        connect().greet().timeOut();
         advance(Duration.ofSeconds(14));
         assertRefused(Purpose.MONITORING, LOGIN_HANGS);
         advance(Duration.ofSeconds(1));
-        connect().timeOut();
+        connect().greet().timeOut();
         advance(Duration.ofSeconds(44));
         assertRefused(Purpose.MONITORING, LOGIN_HANGS);
         advance(Duration.ofSeconds(1));
-        connect().timeOut();
+        connect().greet().timeOut();
         advance(Duration.ofDays(1));
         assertRefused(Purpose.MONITORING, LOGIN_HANGS);
         assertThat(connect("other store", Purpose.MONITORING).client.isConnected())
                 .isTrue();
+    }
+
+    @Test
+    void silentLoginsCanTakeAllPlacesButNoMore() throws Exception {
+        for (int i = 0; i < 5; i++) {
+            connect().timeOut();
+        }
+        assertRefused(Purpose.MONITORING, FULL);
     }
 
     @ParameterizedTest

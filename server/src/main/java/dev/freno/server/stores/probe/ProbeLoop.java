@@ -70,7 +70,7 @@ public final class ProbeLoop implements Runnable {
     /** Whether the current database connection has completed one full round of the probes that were due. */
     private boolean hasCompletedRound;
     /**
-     * The start of the current series of login timeouts on this database server; {@link #NEVER} if the last login did
+     * When the first of the current series of logins to this database server timed out; {@link #NEVER} if the last login did
      * not time out.
      */
     private long loginTimeoutsSinceNanos = NEVER;
@@ -242,7 +242,7 @@ public final class ProbeLoop implements Runnable {
             return newSession;
         } catch (ServerException lost) {
             loginTimeoutsSinceNanos =
-                    lost.kind() != ProbeFailureKind.TIMEOUT ? NEVER : Math.min(loginTimeoutsSinceNanos, beganNanos);
+                    lost.kind() != ProbeFailureKind.TIMEOUT ? NEVER : Math.min(loginTimeoutsSinceNanos, now());
             if (lost.kind() != ProbeFailureKind.TIMEOUT) {
                 lastRefusal = lost.reason().cause() == KnownProblem.WRONG_PASSWORD ? lost.reason() : null;
             }

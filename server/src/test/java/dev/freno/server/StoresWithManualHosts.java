@@ -24,6 +24,7 @@ import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.report.StoreListener;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.internal.VertxInternal;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -79,7 +80,8 @@ public final class StoresWithManualHosts implements AutoCloseable {
             }
             return method.invoke(original, arguments);
         };
-        return (Vertx) Proxy.newProxyInstance(Vertx.class.getClassLoader(), new Class<?>[] {Vertx.class}, handler);
+        return (Vertx)
+                Proxy.newProxyInstance(Vertx.class.getClassLoader(), new Class<?>[] {VertxInternal.class}, handler);
     }
 
     /** Lets later HTTP checks wait a minute for their response, instead of one second. */

@@ -173,9 +173,9 @@ public class SqlConnection implements AutoCloseable {
     /** Logs out from the server and closes the socket, without waiting for a response. */
     @Override
     public void close() {
-        try {
+        // The driver logs a stack trace for a connection that was never closed, even if its socket is.
+        try (jdbcConnection) {
             socket.setSoLinger(false, 0);
-            jdbcConnection.close();
         } catch (IOException | SQLException alreadyBroken) {
             // The socket is closed all the same.
         } finally {

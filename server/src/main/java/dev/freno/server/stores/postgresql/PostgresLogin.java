@@ -20,6 +20,7 @@ import dev.freno.server.stores.probe.ServerException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -82,8 +83,11 @@ final class PostgresLogin {
                 return new PostgresConnection(
                         session.connection(), session.socket(), session.socket().getInetAddress());
             } catch (SQLException | RuntimeException failed) {
-                session.socket().close();
-                throw failed;
+                try (Connection _ = session.connection()) {
+                    throw failed;
+                } finally {
+                    session.socket().close();
+                }
             }
         } catch (IOException unreachable) {
             throw ServerException.unreachable(unreachable);

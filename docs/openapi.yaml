@@ -1369,6 +1369,9 @@ components:
           description: A warning if other machines can change rules without a login; otherwise null
         Forced: {type: boolean, description: Whether this node answers as leader because an operator forced it to}
         Warnings: {$ref: '#/components/schemas/Warnings'}
+        ProbeDelayMillis:
+          type: integer
+          description: By how much the probes are late because the node whose stores are shown lacks CPU; absent if they are on time
         Configuration: {$ref: '#/components/schemas/Configuration'}
         Nodes:
           type: array
@@ -1450,6 +1453,10 @@ components:
         Reason: {$ref: '#/components/schemas/Reason'}
         Message: {type: string}
         Since: {type: [integer, 'null'], description: Since when the store has been refusing writes}
+        Dormant:
+          type: boolean
+          description: True if no client asks about the store, so that the other fields are those of its last round of probes; otherwise absent
+        ProbedAt: {type: integer, description: When the last round of a dormant store ended; absent before the first round}
         Host: {type: [string, 'null']}
         Value: {type: [number, 'null']}
         Load: {type: [number, 'null'], description: The value as a multiple of the threshold}

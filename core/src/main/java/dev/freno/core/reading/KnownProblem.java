@@ -165,7 +165,11 @@ public enum KnownProblem {
                     + " the disk space: `select pg_drop_replication_slot('…')`."),
     ARCHIVE_FAILS(
             "The server cannot archive its WAL, so WAL files fill the disk.",
-            "The server's log has the error of `archive_command`.");
+            "The server's log has the error of `archive_command`."),
+    NODE_LACKS_CPU(
+            "The freno node lacks CPU, so its probes are too late to prove that the store is healthy.",
+            "Give the freno node more CPU: raise its CPU limit, or move other processes off its machine. The database"
+                    + " servers may be healthy.");
 
     private final String description;
     private final String remedy;

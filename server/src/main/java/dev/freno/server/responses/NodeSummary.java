@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param noLeaderSinceMillis the time since which the group has had no leader; null while it has one
  * @param openAccessWarning a warning that other machines can change rules without a login; null if they cannot
  * @param isForced whether the node acts as leader because of {@code ForceLeadership}
+ * @param probeDelayMillis by how much the probes are late on the node whose stores are shown; null if they are on time
  */
 public record NodeSummary(
         String name,
@@ -23,6 +24,7 @@ public record NodeSummary(
         @Nullable String openAccessWarning,
         boolean isForced,
         List<String> warnings,
+        @Nullable Long probeDelayMillis,
         ConfigReloadStatus configuration)
         implements JsonWritable {
     /** The summary of a node that has reported nothing yet: no name, no leader and no warnings. */
@@ -42,6 +44,7 @@ public record NodeSummary(
                 json.getStringOrNull("Open"),
                 json.isTrue("Forced"),
                 json.getStrings("Warnings"),
+                json.getLong("ProbeDelayMillis"),
                 ConfigReloadStatus.readFromJson(json));
     }
 
@@ -53,7 +56,8 @@ public record NodeSummary(
                 .put("NoLeaderSince", noLeaderSinceMillis)
                 .put("Open", openAccessWarning)
                 .put("Forced", isForced)
-                .put("Warnings", warnings);
+                .put("Warnings", warnings)
+                .putIfNotNull("ProbeDelayMillis", probeDelayMillis);
         configuration.writeIntoJson(json);
     }
 }

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param metric the name of the deciding metric; null if the store has only one metric
  * @param reason the reason code that a check would get from the store, such as {@code OK} or {@code STALE}
  * @param refusingSinceMillis the epoch milliseconds since which the store refuses writes; null while it allows them
+ * @param isDormant whether no client asks about the store, so that its verdict and values are those of a rare round of probes
+ * @param probedAtMillis when the last round of a dormant store ended; null before the first round, and for other stores
  * @param host the database server with the worst value or the failure; null if no single server is the cause
  * @param load the value as a multiple of the threshold; null if there is no value
  * @param failure the problem of that server as a phrase that follows its name, or the problem of the whole store
@@ -37,6 +39,8 @@ public record StoreStatus(
         String reason,
         String message,
         @Nullable Long refusingSinceMillis,
+        boolean isDormant,
+        @Nullable Long probedAtMillis,
         @Nullable String host,
         @Nullable Double value,
         @Nullable Double load,
@@ -134,6 +138,8 @@ public record StoreStatus(
                 json.getString("Reason"),
                 json.getString("Message"),
                 json.getLong("Since"),
+                json.isTrue("Dormant"),
+                json.getLong("ProbedAt"),
                 json.getStringOrNull("Host"),
                 json.getNumber("Value"),
                 json.getNumber("Load"),
@@ -164,6 +170,8 @@ public record StoreStatus(
                 .put("Reason", reason)
                 .put("Message", message)
                 .put("Since", refusingSinceMillis)
+                .putIfNotNull("Dormant", isDormant ? true : null)
+                .putIfNotNull("ProbedAt", probedAtMillis)
                 .put("Host", host)
                 .put("Value", value)
                 .put("Load", load)

@@ -131,7 +131,7 @@ class ResponsesTest {
         assertRoundTrip(
                 response -> Objects.requireNonNullElse(NodeSummary.fromJsonIfPresent(response), NodeSummary.UNKNOWN),
                 """
-            {"Node":"n1","Leader":"n2","LeadsSince":1,"NoLeaderSince":2,"Open":"open","Forced":true,"Warnings":["w"],%s}""".formatted(CONFIGURATION));
+            {"Node":"n1","Leader":"n2","LeadsSince":1,"NoLeaderSince":2,"Open":"open","Forced":true,"Warnings":["w"],"ProbeDelayMillis":400,%s}""".formatted(CONFIGURATION));
         assertRoundTrip(ActiveRuleEntry::fromJson, """
             {"App":"a","Store":"main1","Ratio":0.5,"From":1,"Until":2,"By":"alice","Reason":"late"}""");
         assertRoundTrip(ActiveRuleEntry::fromJson, """
@@ -141,7 +141,7 @@ class ResponsesTest {
         assertRoundTrip(
                 store -> json -> StoreStatus.fromJson(store).write(json, notes -> notes.put("Writers", 1)), """
             {"Name":"mysql/main1","Short":"main1","Metric":"lag","Threshold":2,"Unit":"s","Reason":"STALE","Message":"m",
-            "Since":1,"Host":"db1:3306","Value":3,"Load":1.5,"Failure":"f","Hint":"h","Backlog":"b","Waiting":["a"],"Held":["b"],"WithoutTurn":["c"],
+            "Since":1,"Dormant":true,"ProbedAt":2,"Host":"db1:3306","Value":3,"Load":1.5,"Failure":"f","Hint":"h","Backlog":"b","Waiting":["a"],"Held":["b"],"WithoutTurn":["c"],
             "Past":[null,1.5],"PastTo":5000,"Writers":1,
             "Hosts":[{"Name":"db1:3306","Value":3,"AgeMillis":4,"Failure":"f","Detail":"d","Why":"SKIPPED"}],
             "Followers":[{"Name":"slot","Value":null,"AgeMillis":null,"Failure":null,"Detail":null,"Why":null,

@@ -168,6 +168,7 @@ public final class StoreJsonRenderer {
                 verdict.reason() == CheckReason.OK ? null : worst,
                 roundForChangeDetection(value, decisive.threshold()),
                 since,
+                dormant,
                 failure,
                 hint,
                 activity.backlog(),
@@ -206,6 +207,8 @@ public final class StoreJsonRenderer {
                             ? VerdictFormatter.messageFor(verdict.reason(), relevant)
                             : VerdictFormatter.message(verdict),
                     since,
+                    dormant,
+                    null,
                     worst,
                     value,
                     value == null ? null : decisive.roundedLoadRatio(),

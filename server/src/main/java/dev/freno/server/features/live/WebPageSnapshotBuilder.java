@@ -298,6 +298,7 @@ final class WebPageSnapshotBuilder {
                                 .level()),
                 node.group().status().forced(),
                 node.warnings().get(),
+                null,
                 ConfigReloadStatus.of(node.configuration().get())));
         snapshot.putJsonFragment("Node", head.text(), () -> head);
     }

@@ -5,6 +5,7 @@ import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.server.responses.SuggestedStore;
 import java.time.Duration;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store that {@code --store} names. A name without a type means the MySQL store, until a node answers that only a
@@ -32,6 +33,18 @@ public final class StoreArgument {
         }
         store = suggested;
         return node.sendRequest("GET", request.apply(store).toString(), wait);
+    }
+
+    /**
+     * Returns whether a filter such as {@code --store main1} selects a store.
+     *
+     * @param filter a name with or without a type; null selects all stores
+     * @param store {@code type/name}
+     */
+    public static boolean selects(@Nullable String filter, String store) {
+        return filter == null
+                || store.equals(filter)
+                || store.substring(store.indexOf('/') + 1).equals(filter);
     }
 
     /** Returns the name for requests, which has a type if the user or a node has supplied one. */

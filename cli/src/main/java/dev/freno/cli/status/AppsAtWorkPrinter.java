@@ -16,10 +16,13 @@ import dev.freno.server.responses.AppAtWork;
 import dev.freno.server.responses.StoreStatus;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the table of the apps at work for {@code freno status}. */
@@ -27,6 +30,8 @@ final class AppsAtWorkPrinter {
     private static final String PACED_BY_PRIMARY =
             "Paced by the primary: freno lets fewer workers write at once, so that the application's queries do not"
                     + " queue. Jobs speed up by themselves when the primary has room.";
+
+    private static final int MAX_ROWS_IN_SUMMARY = 8;
 
     private AppsAtWorkPrinter() {}
 
@@ -47,10 +52,7 @@ final class AppsAtWorkPrinter {
 
     /** @param selected the app to print with its parts; null for all apps */
     static void print(List<AppAtWork> apps, @Nullable String selected, NodeStatus node, PrintWriter out) {
-        List<AppAtWork> shown = apps.stream()
-                .filter(app -> selected == null || AppName.covers(selected, app.app()))
-                .sorted(Comparator.comparing(AppAtWork::store).thenComparing(AppAtWork::app))
-                .toList();
+        List<AppAtWork> shown = selectApps(apps, selected);
         if (shown.isEmpty()) {
             if (selected != null) {
                 out.println();
@@ -58,17 +60,89 @@ final class AppsAtWorkPrinter {
             }
             return;
         }
+        printTable(shown.stream().map(List::of).toList(), node, out);
+        explainPacingByPrimary(shown, out);
+    }
+
+    /**
+     * Like {@link #print}, for a node with many stores. A long table gets one row for each app and kind of cause, and
+     * begins with the apps that stand still.
+     */
+    static void printSummary(List<AppAtWork> apps, @Nullable String selected, NodeStatus node, PrintWriter out) {
+        List<AppAtWork> shown = selectApps(apps, selected);
+        if (shown.size() <= MAX_ROWS_IN_SUMMARY) {
+            print(apps, selected, node, out);
+            return;
+        }
+        List<List<AppAtWork>> rows = List.copyOf(shown.stream()
+                .sorted(Comparator.comparingInt(AppsAtWorkPrinter::rankByUrgency)
+                        .thenComparing(AppAtWork::app))
+                .collect(Collectors.groupingBy(
+                        app -> List.of(app.app(), app.cause(), rankByUrgency(app)),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .values());
+        printTable(rows.stream().limit(MAX_ROWS_IN_SUMMARY).toList(), node, out);
+        if (rows.size() > MAX_ROWS_IN_SUMMARY) {
+            out.println("And " + (rows.size() - MAX_ROWS_IN_SUMMARY) + " more: " + FrenoCommand.programName()
+                    + " status --app APP, or --store NAME");
+        }
+        explainPacingByPrimary(shown, out);
+    }
+
+    private static List<AppAtWork> selectApps(List<AppAtWork> apps, @Nullable String selected) {
+        return apps.stream()
+                .filter(app -> selected == null || AppName.covers(selected, app.app()))
+                .sorted(Comparator.comparing(AppAtWork::store).thenComparing(AppAtWork::app))
+                .toList();
+    }
+
+    /** Returns 0 for an app that stands still, 1 for one that is paced, and 2 for one that runs freely. */
+    private static int rankByUrgency(AppAtWork app) {
+        if (app.noTurnSeconds() > 0) {
+            return 0;
+        }
+        if (app.slowedBy().isEmpty()) {
+            return 2;
+        }
+        boolean isPaced = Stream.of(WaitCause.Kind.values())
+                .anyMatch(kind -> kind.isPacing() && kind.name().equals(app.cause()));
+        return isPaced ? 1 : 0;
+    }
+
+    /** @param rows for each row, one app on one or more stores */
+    private static void printTable(List<List<AppAtWork>> rows, NodeStatus node, PrintWriter out) {
         Table table = new Table("APP", "STORE", "WORKERS", "TURNS", "SLOWED BY");
-        for (AppAtWork app : shown) {
-            table.addRow(
-                    app.app(),
-                    node.shortenStoreName(app.store()),
-                    describeWorkers(app, node),
-                    app.turnShare() == null ? "-" : DisplayFormat.formatPercent(app.turnShare()),
-                    describeCause(app));
+        for (List<AppAtWork> row : rows) {
+            AppAtWork app = row.getFirst();
+            if (row.size() == 1) {
+                table.addRow(
+                        app.app(),
+                        node.shortenStoreName(app.store()),
+                        describeWorkers(app, node),
+                        app.turnShare() == null ? "-" : DisplayFormat.formatPercent(app.turnShare()),
+                        describeCause(app));
+            } else {
+                long workers = row.stream().mapToLong(AppAtWork::workers).sum();
+                table.addRow(
+                        app.app(),
+                        row.size() + " stores",
+                        workers == 0 ? "-" : Long.toString(workers),
+                        "-",
+                        describeCommonCause(row));
+            }
         }
         out.println();
         table.printWithin(WindowSize.currentColumns(), out);
+    }
+
+    private static String describeCommonCause(List<AppAtWork> row) {
+        AppAtWork latest = Collections.min(row, Comparator.comparingLong(AppAtWork::silentSeconds));
+        boolean isSameEverywhere = row.stream().allMatch(app -> app.slowedBy().equals(latest.slowedBy()));
+        return (isSameEverywhere ? "" : "for example ") + describeCause(latest);
+    }
+
+    private static void explainPacingByPrimary(List<AppAtWork> shown, PrintWriter out) {
         if (shown.stream().anyMatch(AppsAtWorkPrinter::isPacedByPrimary)) {
             WordWrap.wrap(PACED_BY_PRIMARY, WindowSize.currentColumns()).lines().forEach(out::println);
         }

@@ -100,6 +100,15 @@ public final class NodeStatus {
         return "refuses" + (since == null ? "" : ", " + DurationText.formatDuration(nowMillis - since));
     }
 
+    /** Returns a clause such as "main1 has refused writes for 6 s", about a store that refuses writes. */
+    String describeRefusalPeriod(StoreStatusView store) {
+        Long since = store.status.refusingSinceMillis();
+        return store.name()
+                + (since == null
+                        ? " refuses writes"
+                        : " has refused writes for " + DurationText.formatDuration(nowMillis - since));
+    }
+
     /** Returns the first line of the status, such as "1 of 3 stores refuses writes". */
     String summaryLine() {
         List<String> overloaded = stores.values().stream()
@@ -370,12 +379,27 @@ public final class NodeStatus {
             if (acceptsWrites()) {
                 return name() + " accepts writes.";
             }
-            boolean isAboveThreshold = status.value() != null && status.failure() == null && !isRecovering();
-            String why = isAboveThreshold
-                    ? DisplayFormat.nullToEmpty(status.host()) + " is at " + formatValue() + ", the threshold is "
-                            + formatThreshold()
-                    : describeRefusalCause();
-            return name() + " refuses writes: " + why + ".";
+            return name() + " refuses writes: " + (isAboveThreshold() ? describeValue() : describeRefusalCause()) + ".";
+        }
+
+        /** Like {@link #describeRefusalCause}, for a text that has no columns for the value and the threshold. */
+        String describeRefusalWithValue() {
+            if (!isAboveThreshold()) {
+                return describeRefusalCause();
+            }
+            String detail = findDetailOfDecidingHost();
+            return describeValue()
+                    + (status.reason().equals("THRESHOLD_AHEAD") ? ", and more writes would exceed it" : "")
+                    + (detail.isEmpty() ? "" : " (" + detail + ")");
+        }
+
+        private boolean isAboveThreshold() {
+            return status.value() != null && status.failure() == null && !isRecovering();
+        }
+
+        private String describeValue() {
+            return DisplayFormat.nullToEmpty(status.host()) + " is at " + formatValue() + ", the threshold is "
+                    + formatThreshold();
         }
     }
 }

@@ -96,7 +96,7 @@ public final class QueryCommands {
 
         @Override
         protected NodeResponse sendRequest(NodeClient node) throws IOException {
-            waitsOfApp = app == null ? null : WaitReport.fetchIfAny(node, since, app);
+            waitsOfApp = app == null ? null : WaitReport.fetchIfAny(node, since, app, null);
             NodeRequest request = new NodeRequest("/events")
                     .withParameter("from", "-" + since.toSeconds() + "s")
                     .withParameter("limit", limit)

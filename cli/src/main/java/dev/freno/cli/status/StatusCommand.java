@@ -4,6 +4,7 @@ import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.NodeCommand.AnswerPrintingCommand;
+import dev.freno.cli.request.StoreArgument;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.WindowSize;
@@ -35,12 +36,17 @@ public final class StatusCommand extends AnswerPrintingCommand {
 
     private static final int MAX_LISTED_RULES = 10;
 
-    /** With more stores, the primaries that are healthy and have no jobs are left out. */
-    private static final int MAX_LISTED_PRIMARIES = 10;
+    private static final int MAX_WAITS_OF_LAST_HOUR = 10;
+
+    /** With more stores, the command prints a summary that fits a screen, instead of a row for each store. */
+    private static final int MAX_LISTED_STORES = 10;
+
+    /** In that summary, the limit for the rules, and for one app's waits of the last hour. */
+    private static final int MAX_ROWS_IN_SUMMARY = 4;
 
     private static final Duration HOUR = Duration.ofHours(1);
 
-    @Option(names = "--hosts", description = "Show each host too, with the reason if it has no value.")
+    @Option(names = "--hosts", description = "Show each store and host, with the reason if a host has no value.")
     private boolean showsHosts;
 
     @Option(
@@ -48,6 +54,12 @@ public final class StatusCommand extends AnswerPrintingCommand {
             paramLabel = "APP",
             description = "Only this app and its parts, such as APP:users.")
     private @Nullable String app;
+
+    @Option(
+            names = {"-s", "--store"},
+            paramLabel = "STORE",
+            description = "Only this store. Without it, more than 10 stores are summarized by cause.")
+    private @Nullable String selectedStore;
 
     @Option(
             names = "--since",
@@ -78,7 +90,7 @@ public final class StatusCommand extends AnswerPrintingCommand {
             printPresent(answer, out);
             return;
         }
-        WaitReport report = new WaitReport(answer, app);
+        WaitReport report = new WaitReport(answer, app, selectedStore);
         report.printCauses(out);
         report.warnOfMissingNodes(err());
     }
@@ -91,8 +103,45 @@ public final class StatusCommand extends AnswerPrintingCommand {
 
     private void printPresent(JsonFields answer, PrintWriter out) {
         nodeStatus.applyStatusUpdate(answer);
-        appsAtWork = AppsAtWorkPrinter.listApps(answer, nodeStatus);
-        printSentence(nodeStatus.summaryLine() + AppsAtWorkPrinter.summarizePacingByPrimary(appsAtWork), out);
+        List<NodeStatus.StoreStatusView> stores = selectStores();
+        List<AppAtWork> allApps = AppsAtWorkPrinter.listApps(answer, nodeStatus);
+        appsAtWork = allApps.stream()
+                .filter(work -> StoreArgument.selects(selectedStore, work.store()))
+                .toList();
+        printHead(allApps, out);
+        if (stores.isEmpty()) {
+            return;
+        }
+        if (isSummarized()) {
+            new ManyStoresPrinter(nodeStatus).print(out);
+            AppsAtWorkPrinter.printSummary(appsAtWork, app, nodeStatus, out);
+        } else {
+            printEachStore(stores, out);
+            AppsAtWorkPrinter.print(appsAtWork, app, nodeStatus, out);
+        }
+    }
+
+    private boolean isSummarized() {
+        return selectedStore == null && !showsHosts && nodeStatus.stores().size() > MAX_LISTED_STORES;
+    }
+
+    private List<NodeStatus.StoreStatusView> selectStores() {
+        List<NodeStatus.StoreStatusView> stores = nodeStatus.stores().stream()
+                .filter(store ->
+                        StoreArgument.selects(selectedStore, store.status().name()))
+                .toList();
+        if (selectedStore != null && stores.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "there is no store " + TextSanitizer.sanitizeLine(selectedStore) + ": '" + programName()
+                            + " status --hosts' lists all stores");
+        }
+        return stores;
+    }
+
+    /** Prints the headline, the node's warnings and the rules. */
+    private void printHead(List<AppAtWork> allApps, PrintWriter out) {
+        printSentence(nodeStatus.summaryLine() + AppsAtWorkPrinter.summarizePacingByPrimary(allApps), out);
         String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configReloadStatus());
         if (!reloadWarning.isEmpty()) {
             printSentence(reloadWarning, out);
@@ -100,15 +149,16 @@ public final class StatusCommand extends AnswerPrintingCommand {
         nodeStatus.warnings().forEach(warning -> printSentence(warning, out));
         // Print the rules before the stores: a forgotten throttle is often the reason why a job waits.
         List<String> rules = nodeStatus.describeRules();
-        rules.stream().limit(MAX_LISTED_RULES).forEach(rule -> printSentence(rule, out));
-        if (rules.size() > MAX_LISTED_RULES) {
-            out.println("And " + (rules.size() - MAX_LISTED_RULES) + " more rules: " + programName() + " throttled");
+        int maxRules = isSummarized() ? MAX_ROWS_IN_SUMMARY : MAX_LISTED_RULES;
+        rules.stream().limit(maxRules).forEach(rule -> printSentence(rule, out));
+        if (rules.size() > maxRules) {
+            out.println("And " + (rules.size() - maxRules) + " more rules: " + programName() + " throttled");
         }
-        if (nodeStatus.stores().isEmpty()) {
-            return;
-        }
+    }
+
+    private void printEachStore(List<NodeStatus.StoreStatusView> stores, PrintWriter out) {
         Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "THRESHOLD", "BECAUSE OF");
-        for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
+        for (NodeStatus.StoreStatusView store : stores) {
             table.addRow(
                     store.name(),
                     nodeStatus.describeWriteAvailability(store),
@@ -119,7 +169,7 @@ public final class StatusCommand extends AnswerPrintingCommand {
         }
         out.println();
         table.printWithin(WindowSize.currentColumns(), out);
-        for (NodeStatus.StoreStatusView store : nodeStatus.stores()) {
+        for (NodeStatus.StoreStatusView store : stores) {
             if (!store.explainPlainNumber().isEmpty()) {
                 printSentence("Value of " + store.name() + ": " + store.explainPlainNumber(), out);
             }
@@ -135,9 +185,8 @@ public final class StatusCommand extends AnswerPrintingCommand {
         }
         if (showsHosts) {
             out.println();
-            printHosts(nodeStatus.stores(), out);
+            printHosts(stores, out);
         }
-        AppsAtWorkPrinter.print(appsAtWork, app, nodeStatus, out);
     }
 
     private void printPrimary(NodeStatus.StoreStatusView store, PrintWriter out) {
@@ -145,14 +194,7 @@ public final class StatusCommand extends AnswerPrintingCommand {
         if (primary == null) {
             return;
         }
-        boolean hasJobs = appsAtWork.stream()
-                .anyMatch(work -> work.store().equals(store.status().name()));
-        if (hasJobs
-                || primary.needsAttention()
-                || showsHosts
-                || nodeStatus.stores().size() <= MAX_LISTED_PRIMARIES) {
-            printSentence("Primary of " + store.name() + ": " + primary.text(), out);
-        }
+        printSentence("Primary of " + store.name() + ": " + primary.text(), out);
         if (primary.advice() != null) {
             printSentence(primary.advice(), out);
         }
@@ -164,14 +206,24 @@ public final class StatusCommand extends AnswerPrintingCommand {
         if (since != null) {
             return;
         }
-        AppsAtWorkPrinter.printOmittedApps(appsAtWork, node, out);
-        WaitReport lastHour = WaitReport.fetchIfAny(node, HOUR, app);
+        if (selectedStore == null) {
+            AppsAtWorkPrinter.printOmittedApps(appsAtWork, node, out);
+        }
+        if (isSummarized() && app == null) {
+            // For the waits of the past, each node of the group would read and send the history of every store.
+            out.println("The waits of the last hour: " + programName() + " status --since 1h");
+            return;
+        }
+        WaitReport lastHour = WaitReport.fetchIfAny(node, HOUR, app, selectedStore);
         if (lastHour == null) {
             return;
         }
         out.println();
         if (app == null) {
-            lastHour.printSummaryOfLastHour(nodeStatus, out);
+            lastHour.printSummaryOfLastHour(
+                    nodeStatus, MAX_WAITS_OF_LAST_HOUR, out);
+        } else if (isSummarized() && lastHour.listStores().size() > MAX_ROWS_IN_SUMMARY) {
+            lastHour.printSummaryOfLastHour(nodeStatus, MAX_ROWS_IN_SUMMARY, out);
         } else {
             lastHour.printCauses(out);
         }

@@ -6,6 +6,7 @@ import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.request.NodeClient.NodeResponse;
 import dev.freno.cli.request.NodeRequest;
+import dev.freno.cli.request.StoreArgument;
 import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.WindowSize;
@@ -27,23 +28,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Prints how long apps have waited in the past, and for what, from a response of {@code /history/apps}. */
 final class WaitReport {
-    private static final int MAX_SUMMARY_ROWS = 10;
-
     /** Reading a day of history from all nodes can take longer than other requests may. */
     private static final Duration EXTRA_TIME_FOR_LONG_RANGE = Duration.ofSeconds(30);
 
     private final ThrottledAppsHistoryResponse response;
     private final @Nullable String selectedApp;
+    private final @Nullable String selectedStore;
 
     /** One list for each pair of app and store. The lists, and the causes within each list, begin with the longest. */
     private final List<List<AppWait>> waitsByApp;
 
-    WaitReport(JsonFields answer, @Nullable String selectedApp) {
+    WaitReport(JsonFields answer, @Nullable String selectedApp, @Nullable String selectedStore) {
         this.response = ThrottledAppsHistoryResponse.fromJson(answer.sanitize());
         this.selectedApp = selectedApp;
+        this.selectedStore = selectedStore;
         Map<List<String>, List<AppWait>> groups = new LinkedHashMap<>();
         for (AppWait wait : response.waits().isEmpty() ? waitsOfOlderNode(response) : response.waits()) {
-            if (selectedApp == null || AppName.covers(selectedApp, wait.app())) {
+            if ((selectedApp == null || AppName.covers(selectedApp, wait.app()))
+                    && StoreArgument.selects(selectedStore, wait.store())) {
                 groups.computeIfAbsent(List.of(wait.app(), wait.store()), _ -> new ArrayList<>())
                         .add(wait);
             }
@@ -77,9 +79,10 @@ final class WaitReport {
     }
 
     /** Returns null if no app has waited, or if the history is not available. */
-    static @Nullable WaitReport fetchIfAny(NodeClient node, Duration since, @Nullable String app) {
+    static @Nullable WaitReport fetchIfAny(
+            NodeClient node, Duration since, @Nullable String app, @Nullable String store) {
         try {
-            WaitReport report = new WaitReport(request(node, since, app).fields(), app);
+            WaitReport report = new WaitReport(request(node, since, app).fields(), app, store);
             return report.waitsByApp.isEmpty() ? null : report;
         } catch (NoAnswerException unsupported) {
             return null;
@@ -93,9 +96,9 @@ final class WaitReport {
                 .toList();
     }
 
-    void printSummaryOfLastHour(NodeStatus node, PrintWriter out) {
+    void printSummaryOfLastHour(NodeStatus node, int maxRows, PrintWriter out) {
         Table table = new Table("LAST HOUR", "STORE", "WAITED", "MAIN CAUSE");
-        waitsByApp.stream().limit(MAX_SUMMARY_ROWS).forEach(waits -> {
+        waitsByApp.stream().limit(maxRows).forEach(waits -> {
             AppWait longest = waits.getFirst();
             table.addRow(
                     longest.app(),
@@ -104,7 +107,7 @@ final class WaitReport {
                     longest.text());
         });
         table.printWithin(WindowSize.currentColumns(), out);
-        int omitted = waitsByApp.size() - MAX_SUMMARY_ROWS;
+        int omitted = waitsByApp.size() - maxRows;
         out.println((omitted > 0 ? omitted + " more, and the" : "The") + " time for each cause: "
                 + FrenoCommand.programName() + " status --since 1h");
     }
@@ -115,7 +118,8 @@ final class WaitReport {
         String since = " since " + DisplayFormat.localizeTimestamps(knownFrom);
         if (waitsByApp.isEmpty()) {
             WordWrap.wrap(
-                            "No wait" + (selectedApp == null ? "" : " of " + selectedApp) + " is recorded" + since
+                            "No wait" + (selectedApp == null ? "" : " of " + selectedApp)
+                                    + (selectedStore == null ? "" : " on " + selectedStore) + " is recorded" + since
                                     + ".",
                             columns)
                     .lines()

@@ -36,6 +36,8 @@ public final class FakeFreno implements AutoCloseable {
     private final List<String> questions = new CopyOnWriteArrayList<>();
     private final Set<String> logins = ConcurrentHashMap.newKeySet();
 
+    private final Set<String> pathsToIgnoreOnce = ConcurrentHashMap.newKeySet();
+
     private FakeFreno(String moreStatus) {
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -102,6 +104,12 @@ public final class FakeFreno implements AutoCloseable {
         return this;
     }
 
+    /** Leaves the next request to this path without a response, and its connection open. */
+    public FakeFreno ignoreNextRequest(String path) {
+        pathsToIgnoreOnce.add(path);
+        return this;
+    }
+
     /** Sets the response to checks of this app and store. */
     public FakeFreno respondToCheck(
             String app, String store, int status, double value, double threshold, String message) {
@@ -139,6 +147,9 @@ public final class FakeFreno implements AutoCloseable {
             commands.add(call.getRequestMethod() + " " + call.getRequestURI());
         } else {
             questions.add(call.getRequestURI().toString());
+        }
+        if (pathsToIgnoreOnce.remove(path)) {
+            return;
         }
         Answer first =
                 firstAnswers.getOrDefault(path, new ConcurrentLinkedQueue<>()).poll();

@@ -47,6 +47,7 @@ public final class NodeClient {
     private final String addressOrigin;
     private final NodeConnector connector = new NodeConnector();
     private int currentIndex;
+    private Duration extraTimeout = Duration.ZERO;
 
     /**
      * Creates a client without connecting.
@@ -97,8 +98,16 @@ public final class NodeClient {
     public static final class NoAnswerException extends IOException {
         private static final long serialVersionUID = 1;
 
-        NoAnswerException(String message) {
+        private final boolean isNodeSlow;
+
+        NoAnswerException(String message, boolean isNodeSlow) {
             super(message);
+            this.isNodeSlow = isNodeSlow;
+        }
+
+        /** Returns whether a node accepted the connection, but did not respond in time. */
+        boolean isNodeSlow() {
+            return isNodeSlow;
         }
     }
 
@@ -141,7 +150,8 @@ public final class NodeClient {
      */
     public NodeResponse sendRequest(String method, String target, Duration wait) throws NoAnswerException {
         return callFirstAvailableNode(baseUrl -> {
-            HttpURLConnection connection = connect(baseUrl, method, target, requestTimeout(target, wait));
+            HttpURLConnection connection =
+                    connect(baseUrl, method, target, requestTimeout(target, wait.plus(extraTimeout)));
             int status = connection.getResponseCode();
             try (InputStream body = openResponseBody(connection)) {
                 String text = new String(body.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
@@ -178,6 +188,11 @@ public final class NodeClient {
 
     public static Duration requestTimeout(String target, Duration wait) {
         return wait.plus(target.startsWith("/check/") ? CHECK_TIMEOUT : REQUEST_TIMEOUT);
+    }
+
+    /** Gives the nodes this much more time for all later requests. */
+    void extendTimeouts(Duration extra) {
+        extraTimeout = extra;
     }
 
     /** Switches to the next node's address for later requests. */
@@ -219,16 +234,20 @@ public final class NodeClient {
 
     private <T> T callFirstAvailableNode(NodeCall<T> call) throws NoAnswerException {
         List<String> failures = new ArrayList<>();
+        boolean isNodeSlow = false;
         for (int tried = 0; tried < baseUrls.size(); tried++) {
             String baseUrl = baseUrls.get(currentIndex);
             try {
                 return call.sendRequest(baseUrl);
             } catch (IOException e) {
                 failures.add(baseUrl + " (" + describeFailure(baseUrl, e) + ")");
+                isNodeSlow |=
+                        e instanceof SocketTimeoutException && !NodeConnector.CONNECT_TIMED_OUT.equals(e.getMessage());
                 switchToNextNode();
             }
         }
-        throw new NoAnswerException("no freno node answers at " + String.join(", nor at ", failures) + addressOrigin);
+        throw new NoAnswerException(
+                "no freno node answers at " + String.join(", nor at ", failures) + addressOrigin, isNodeSlow);
     }
 
     private static String describeFailure(String baseUrl, IOException failure) {

@@ -32,6 +32,8 @@ import picocli.CommandLine.ParameterException;
             "3:no node answers"
         })
 public abstract class NodeCommand extends FrenoCommand {
+    private static final Duration EXTRA_TIME_FOR_SLOW_NODE = Duration.ofSeconds(20);
+
     @ArgGroup(validate = false, heading = "%nNode and login:%n", order = 90)
     private ConnectionFlags server = new ConnectionFlags();
 
@@ -60,6 +62,29 @@ public abstract class NodeCommand extends FrenoCommand {
     /** Returns the advice that is appended to the error "no freno node answers". */
     protected String adviceIfUnreachable() {
         return ". --server or $FRENO_URL names another";
+    }
+
+    /** A request that changes nothing, and may thus be sent twice. */
+    protected interface ReadRequest<T> {
+        T send() throws IOException;
+    }
+
+    /**
+     * Sends a request, and repeats it with a longer timeout if a node is slow and no other one answers. A node that lacks
+     * CPU can need many seconds, and that is when an operator needs its report. The first attempt keeps the usual timeout,
+     * so that one frozen node does not delay the answer of the others.
+     */
+    protected final <T> T retryIfNodeIsSlow(NodeClient node, ReadRequest<T> request) throws IOException {
+        try {
+            return request.send();
+        } catch (NoAnswerException e) {
+            if (!e.isNodeSlow()) {
+                throw e;
+            }
+            printToStderr("warning: the node is slow to answer, and may lack CPU: trying once more, for longer");
+            node.extendTimeouts(EXTRA_TIME_FOR_SLOW_NODE);
+            return request.send();
+        }
     }
 
     /** Returns a client for a second node, whose URL comes from a flag such as {@code --with} or {@code --from}. */

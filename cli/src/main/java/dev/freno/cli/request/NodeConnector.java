@@ -29,7 +29,7 @@ final class NodeConnector {
     private static final int HEAD_START_MILLIS = 1_000;
 
     /** The JDK's message if a TCP handshake times out. A TLS handshake throws the same type with another message. */
-    private static final String CONNECT_TIMED_OUT = "Connect timed out";
+    static final String CONNECT_TIMED_OUT = "Connect timed out";
 
     static {
         // Without this property, the JDK drops the Host header that this class sets. The JDK reads it at the first

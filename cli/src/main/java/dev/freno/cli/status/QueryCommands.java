@@ -51,7 +51,7 @@ public final class QueryCommands {
 
         @Override
         protected NodeResponse sendRequest(NodeClient node) throws IOException {
-            return job.sendRequest(node, "/explain", Duration.ZERO);
+            return retryIfNodeIsSlow(node, () -> job.sendRequest(node, "/explain", Duration.ZERO));
         }
 
         @Override

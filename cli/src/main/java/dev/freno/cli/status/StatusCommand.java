@@ -73,7 +73,7 @@ public final class StatusCommand extends AnswerPrintingCommand {
     @Override
     protected NodeResponse sendRequest(NodeClient node) throws IOException {
         if (since == null) {
-            return node.get("/now");
+            return retryIfNodeIsSlow(node, () -> node.get("/now"));
         }
         if (showsHosts) {
             throw new ParameterException(spec.commandLine(), "--hosts shows the present: leave out --hosts or --since");
@@ -81,7 +81,8 @@ public final class StatusCommand extends AnswerPrintingCommand {
         if (since.toSeconds() < 1) {
             throw new ParameterException(spec.commandLine(), "--since needs a time of 1s or more, such as 12h");
         }
-        return WaitReport.request(node, since, app);
+        Duration range = since;
+        return retryIfNodeIsSlow(node, () -> WaitReport.request(node, range, app));
     }
 
     @Override
@@ -220,8 +221,7 @@ public final class StatusCommand extends AnswerPrintingCommand {
         }
         out.println();
         if (app == null) {
-            lastHour.printSummaryOfLastHour(
-                    nodeStatus, MAX_WAITS_OF_LAST_HOUR, out);
+            lastHour.printSummaryOfLastHour(nodeStatus, MAX_WAITS_OF_LAST_HOUR, out);
         } else if (isSummarized() && lastHour.listStores().size() > MAX_ROWS_IN_SUMMARY) {
             lastHour.printSummaryOfLastHour(nodeStatus, MAX_ROWS_IN_SUMMARY, out);
         } else {

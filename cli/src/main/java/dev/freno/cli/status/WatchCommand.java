@@ -35,7 +35,7 @@ public final class WatchCommand extends NodeCommand {
     @Override
     protected int run(NodeClient node) throws IOException, InterruptedException {
         NodeStatus nodeStatus = new NodeStatus();
-        nodeStatus.applyStatusUpdate(node.fetchJson("/now"));
+        nodeStatus.applyStatusUpdate(retryIfNodeIsSlow(node, () -> node.fetchJson("/now")));
         try (Terminal terminal = Terminal.forStandardOutput(plain, System.getenv())) {
             StatusDisplay view = new StatusDisplay(terminal);
             view.showStatus(nodeStatus, null);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.CommandNode;
 import dev.freno.cli.FakeFreno;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StoresCommandTest {
@@ -74,6 +75,21 @@ class StoresCommandTest {
                             .out())
                     .startsWith("main1 accepts writes.\nall is throttled on main1, without an end (alice: locks).\n")
                     .containsPattern("archiver .* a rule\nmover .* a rule\nx .* the store\n");
+        }
+    }
+
+    /** Regression: a node that lacked CPU needed more than six seconds, and the command reported that no node answers. */
+    @Test
+    @Tag("slow")
+    void statusAsksASlowNodeOnceMore() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation()
+                .respondWith("/now", "{\"You\": {}, \"Leader\": \"a\"}")
+                .ignoreNextRequest("/now")) {
+            var outcome = CommandNode.runWithoutServer("status", "--server", node.url());
+
+            assertThat(outcome.exitCode()).isZero();
+            assertThat(outcome.out()).startsWith("There are no stores.");
+            assertThat(outcome.err()).contains("the node is slow");
         }
     }
 

@@ -5,9 +5,9 @@ import { appHistory, heldApps } from './server.js'
 import { describeWork } from './turns.js'
 import { describeLastHour, waitsForStore, waitsTable } from './waits.js'
 import * as words from './words.js'
-import { summarizeWork } from './work.js'
+import { summarizeWork, urgency } from './work.js'
 
-const hour = 3_600_000, redraw = 30_000
+const hour = 3_600_000, redraw = 30_000, storesShown = 5
 const sum = (row, of) => row.now.reduce((sum, one) => sum + of(one), 0)
 const held = row => sum(row, one => one.refusedByStore + one.refusedByRule)
 const waits = row => row.now.filter(waitsForStore)
@@ -93,15 +93,16 @@ export default function apps(state, { name }) {
     say(said, !found.length && (name ? `${name} does not ask now.` : find ? `No app matches “${find}”.` : 'No app has asked yet.'))
     list(rows, found, label, make, (element, row) => {
       const [what, , why] = element.children, asked = sum(row, one => one.allowed + (one.paced ?? 0)) + held(row), rules = name ? [] : rulesOf(state, row.app, row.now)
-      const work = row.now.filter(one => one.work).map(describeWork)
+      const uses = row.now.filter(one => one.work).sort((a, b) => urgency(a) - urgency(b)), work = uses.slice(0, storesShown).map(describeWork)
       element.row = row
       say(what, h('a', { href: row.store ? words.toStore(row.store) : words.toApp(row.app), 'data-move': true }, label(row)),
         h('span', null, row.now.length ? `${asked.toLocaleString('en')} ${asked === 1 ? 'check' : 'checks'} a minute` : 'does not ask now'))
       say(why,
-        waits(row).length > 0 && h('p', null, icon('behind'), 'Waits for ', words.links(waits(row).map(one => one.store), words.toStore),
+        waits(row).length > 0 && h('p', null, icon('behind'), 'Waits for ', words.storeLinks(waits(row).map(one => one.store)),
           letGo(state, row)),
         rules.map(rule => h('p', null, line(rule, row.app))),
         work.map(text => h('p', null, text)),
+        uses.length > work.length && h('p', null, h('a', { href: words.toApp(row.app) }, `All ${uses.length} stores of ${row.app}`)),
         !waits(row).length && !rules.length && asked > 0 && !work.length
           && h('p.quiet', null, held(row) ? 'Held by a rule' : 'Runs freely'),
         waitedLately(row).length > 0 && h('p.quiet', null, describeLastHour(waitedLately(row))))

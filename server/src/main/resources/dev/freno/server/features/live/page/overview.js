@@ -20,9 +20,10 @@ export default function overview(state) {
 
   // Of 500 stores only those are drawn that somebody can see.
   const visible = new Set()
+  let steps, top
   const watcher = new IntersectionObserver(entries => entries.forEach(({ target, isIntersecting }) => {
     visible[isIntersecting ? 'add' : 'delete'](target)
-    if (isIntersecting) drawCell(target, sparkSteps(state.stores), sparkTop(state.stores))
+    if (isIntersecting) drawCell(target, steps, top)
   }), { rootMargin: '100px' })
   const makeCell = store => {
     const cell = h('a.cell', { href: words.toStore(store.name), 'data-move': true },
@@ -35,16 +36,20 @@ export default function overview(state) {
   function update(state, find) {
     const stores = worstFirst(state.stores, state.now), held = stores.filter(words.refuses).sort((a, b) => b.waiting.length - a.waiting.length)
     const last = state.events.find(event => event.type === 'OK' && !event.host && event.store)
-    const steps = sparkSteps(state.stores), top = sparkTop(state.stores)
+    steps = sparkSteps(state.stores)
+    top = sparkTop(state.stores)
     const standstill = state.pauses.length > 0 ? 'apps are paused' : describeAppsWithoutTurn(state.apps) || describeAppsPacedByPrimary(state.apps)
     const overloads = describeOverloads(state)
     say(primaries, renderPrimaryNotices(state.stores))
     say(title, overloads && `${overloads}. `, words.headline(state), standstill && `, ${held.length || !state.leader ? 'and' : 'but'} ${standstill}`)
     work.update(state.apps, find !== '')
-    const shown = [...Map.groupBy(held, causeKey).values()].flat().slice(0, troublesShown)
-    list(troubles, shown, store => store.name, store => makeTrouble(state, store),
-      (row, store) => drawTrouble(row, store, shown.slice(0, shown.indexOf(store)), state, steps))
-    say(more, held.length > troublesShown ? `And ${held.length - troublesShown} more, first in the list below.`
+    // If there is no room for each store, each kind of cause gets one entry, so that a common cause does not hide a rare one.
+    const entries = (held.length > troublesShown ? [...Map.groupBy(held, kindOfCause).values()]
+      : [...Map.groupBy(held, causeKey).values()].flat().map(store => [store])).slice(0, troublesShown)
+    const shown = entries.map(([store]) => store), omitted = held.length - entries.flat().length
+    list(troubles, entries, ([store]) => store.name, ([store]) => makeTrouble(state, store),
+      (row, [store, ...alike]) => drawTrouble(row, store, alike, shown.slice(0, shown.indexOf(store)), state, steps))
+    say(more, omitted > 0 ? `And ${omitted} more, first in the list below.`
       : !held.length && last && `The last one to refuse was ${words.short(last.store)}, until ${words.instant(last.at)}.`)
 
     const changed = changes(state)
@@ -96,14 +101,24 @@ function letGo(store) {
 /** Stores have the same cause if one host fails in the same way for both, or is too high in the same unit. */
 const causeKey = store => store.value == null ? words.cause(store) : JSON.stringify([store.host, store.unit, store.unit ? '' : store.metric, store.reason === 'RECOVERING'])
 
+/** Equal for causes that differ only in their store, host and numbers, such as a refused login on each shard. `freno status` groups in the same way. */
+function kindOfCause(store) {
+  const names = [store.short, store.host?.replace(/:\d+$/, '')].filter(Boolean)
+  const isName = word => /\d/.test(word) || names.some(name => word.includes(name))
+  const text = `${words.cause(store)} ${store.hint ?? ''}`.replace(/(\d)\s(ms|s|min|h|[kMG]?B)\b/g, '$1')
+  return [store.metric, ...text.split(' ').filter(word => !isName(word))].join(' ')
+}
+
 /** A cause or an advice that a store `above` has already is not repeated. */
-function drawTrouble({ firstChild: text, lastChild: chart }, store, above, { now, connected }, steps) {
+function drawTrouble({ firstChild: text, lastChild: chart }, store, alike, above, { now, connected }, steps) {
   const sign = words.sign(store), twin = above.find(other => causeKey(other) === causeKey(store))
   const adviser = store.hint && above.find(other => other.hint === store.hint)
   say(text,
     h('h2', null, icon(sign, sign), h('a', { href: words.toStore(store.name), 'data-move': true }, store.short),
       store.since && h('span', null, `for ${words.span(now - store.since)}, since ${words.clock(store.since)}`)),
     h('p', null, twin ? `The cause is the same as for ${twin.short}.` : words.cause(store), silent(store)),
+    alike.length > 0 && h('p', null, `${alike.length} more ${alike.length === 1 ? 'store has' : 'stores have'} the same kind of cause: `,
+      words.storeLinks(alike.map(other => other.name)), '.'),
     store.hint && !(twin && adviser) && h('p.advice', null, adviser ? `The advice for ${adviser.short} applies.` : words.sentence(store.hint)),
     h('p', null, words.waiting(store.waiting), words.links(store.waiting, words.toApp), letGo(store)))
   say(chart.lastChild, h('span', null, words.clock(now - steps * stepMillis)), h('span', null, connected ? 'now' : words.clock(now)))

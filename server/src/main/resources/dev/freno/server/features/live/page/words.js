@@ -67,6 +67,8 @@ export const toApp = name => `#/apps/${path(name)}`
 /** main1 of mysql/main1 */
 export const short = store => store.slice(store.indexOf('/') + 1)
 export const links = (names, to) => names.flatMap((name, i) => [i > 0 && ', ', h('a', { href: to(name) }, to === toStore ? short(name) : name)])
+/** Links to the first few stores of a list that can have hundreds. */
+export const storeLinks = (names, most = 5) => [...links(names.slice(0, most), toStore), names.length > most && ` and ${names.length - most} more`]
 export const refuses = store => store.reason !== 'OK'
 export const sign = store => !refuses(store) ? 'ok' : store.value == null ? 'failing' : 'behind'
 

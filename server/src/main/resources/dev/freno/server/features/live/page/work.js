@@ -65,7 +65,43 @@ export function summarizeWork(apps) {
   return counts.filter(Boolean).join(", ");
 }
 
-/** @type {(use: AppOnStore & {app: string, work: Work}) => HTMLElement[]} */
+/**
+ * Returns 0 for an app that stands still on a store, and 1 for any other.
+ * @type {(use: AppOnStore) => number}
+ */
+export const urgency = (use) => (getsNoTurn(use) || waitsForStore(use) || isHeldByRule(use) ? 0 : 1);
+
+/** @typedef {AppOnStore & {app: string, work: Work}} Use */
+
+/**
+ * Returns the uses for each row. In a long table, an app gets one row for each cause, so that an app that asks hundreds of
+ * stores does not hide the other apps.
+ * @type {(uses: Use[]) => Use[][]}
+ */
+function groupIntoRows(uses) {
+  if (uses.length <= maxRows) return uses.map((use) => [use]);
+  return [...Map.groupBy(uses, (use) => `${use.app}/${use.work.cause}/${urgency(use)}`).values()];
+}
+
+/** @type {(uses: Use[]) => HTMLElement[]} */
+function renderCellsOfSeveralStores(uses) {
+  const [first] = uses;
+  const isSameEverywhere = uses.every(({ work }) => work.slowedBy === first.work.slowedBy);
+  return cells([
+    h("a", { href: words.toApp(first.app) }, first.app),
+    `${uses.length} stores`,
+    `${uses.reduce((sum, { work }) => sum + work.workers, 0) || "–"}`,
+    "–",
+    [
+      waitsForStore(first) && icon("behind"),
+      isHeldByRule(first) && icon("hand"),
+      first.work.slowedBy ? `${isSameEverywhere ? "" : "for example "}${first.work.slowedBy}` : "–",
+      getsNoTurn(first) && h("b", null, " (no turn)"),
+    ],
+  ]);
+}
+
+/** @type {(use: Use) => HTMLElement[]} */
 function renderCells(use) {
   const { workers, turnShare, slowedBy, silentSeconds, noTurnSeconds = 0 } = use.work;
   const turns = storeOf(use.store)?.turns?.find(({ app, waiting }) => app === use.app && waiting > 0);
@@ -93,24 +129,23 @@ export function workTable() {
   const body = h("tbody");
   const more = h("p.quiet");
   const element = h("section.work", null, title, table(["App", "Store", "Workers", "Turns", "Slowed by"], body), more);
-  /** @type {(use: AppOnStore) => number} */
-  const rank = (use) => (getsNoTurn(use) || waitsForStore(use) || isHeldByRule(use) ? 0 : 1);
   return {
     element,
     update(apps, isSearching) {
       const uses = apps
         .flatMap((app) => app.now.filter((use) => use.work).map((use) => ({ ...use, app: app.name })))
-        .sort((a, b) => rank(a) - rank(b) || a.app.localeCompare(b.app));
+        .sort((a, b) => urgency(a) - urgency(b) || a.app.localeCompare(b.app));
+      const rows = groupIntoRows(uses);
       element.hidden = isSearching || uses.length === 0;
       say(title, summarizeWork(apps));
       list(
         body,
-        uses.slice(0, maxRows),
-        (use) => `${use.app}/${use.store}`,
+        rows.slice(0, maxRows),
+        ([use]) => `${use.app}/${use.store}`,
         () => h("tr"),
-        (row, use) => say(row, renderCells(use)),
+        (row, ofRow) => say(row, ofRow.length === 1 ? renderCells(ofRow[0]) : renderCellsOfSeveralStores(ofRow)),
       );
-      say(more, uses.length > maxRows && h("a", { href: "#/apps" }, `${uses.length - maxRows} more`));
+      say(more, rows.length > maxRows && h("a", { href: "#/apps" }, `${rows.length - maxRows} more`));
     },
   };
 }

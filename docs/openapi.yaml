@@ -841,11 +841,11 @@ components:
       in: query
       description: If this parameter is present, the turn of `worker` ends, and no new turn is asked for. Ignore the answer
       schema: {type: string}
-    self-paced: {name: self-paced, in: query, description: 'If present, the job of `worker` pauses for the application by itself', schema: {type: string}}
+    self-paced: {name: self-paced, in: query, description: 'If present, the job of `worker` pauses for the application by itself, as `freno change` does. In a store without a capacity, a rise of the sessions on the primary leaves such a job one turn at a time', schema: {type: string}}
     load:
       name: load
       in: query
-      description: If this parameter is present, the answer also has the store's load in the header `X-Freno-Load`
+      description: If this parameter is present, the answer also has the store's load in the header `X-Freno-Load`, even for HEAD. Some refusals lack that header
       schema: {type: string}
     ttlMinutes:
       name: ttlMinutes

@@ -97,11 +97,11 @@ class DocumentedOutputTest {
                 DocumentedOutputTest::compare),
         IMPORT_RULES("migrating.md", "3 rules taken over from " + OLD + ".", DocumentedOutputTest::importRules),
         GROUP(
-                "high-availability.md",
+                "group.md",
                 "NODE                      VOTES  STATE     TERM  COMMITTED  APPLIED  VERSION  CLOCK",
                 DocumentedOutputTest::group),
         BACKEND(
-                "mysql-backend.md",
+                "group.md",
                 "DOMAIN                NODE                     STATE    SEEN",
                 DocumentedOutputTest::backend);
 

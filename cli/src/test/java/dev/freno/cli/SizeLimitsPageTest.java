@@ -57,38 +57,35 @@ class SizeLimitsPageTest {
 
             ## Rules and checks
 
+            A request or command beyond these limits is refused with 400:
+
+            | what is limited | limit |
+            |---|---|
+            | name of an app or a store | {server.http.wire.RequestTarget#MAX_NAME_LENGTH} characters |
+            | `wait` of one HTTP check; `freno wait` repeats the check | {server.stores.check.WaitingChecks#MAX_WAIT} |
+            | throttles of a group | {core.rules.Rules#MAX_THROTTLES}, of which the last {core.rules.Rules#RESERVED_FOR_FULL_THROTTLES} are reserved for throttles that hold an app completely, on all stores |
+            | exemptions | {core.rules.Rules#MAX_EXEMPTIONS}, each for at most {core.rules.Exemption#MAX_MINUTES:minutes} |
+            | pauses | {core.rules.Rules#MAX_PAUSES}, each with at most {core.rules.Pause#MAX_EXCEPT_APPS} excepted apps |
+            | skipped hosts | {core.rules.Rules#MAX_SKIPPED_HOSTS} |
+            | duration of other rules that are not permanent | {server.http.wire.RequestParameters#MAX_TTL_MINUTES:minutes} |
+            | reason of a rule | {core.rules.RuleOrigin#MAX_REASON} characters |
+
             | what is limited | limit | when the limit is exceeded |
             |---|---|---|
-            | name of an app or a store | {server.http.wire.RequestTarget#MAX_NAME_LENGTH} characters | the request is refused |
-            | `wait` of one HTTP check | {server.stores.check.WaitingChecks#MAX_WAIT} | 400. To wait longer, repeat the check, as `freno wait` does |
-            | apps that take [turns](turns.md) on a store | {server.stores.turn.TurnQueue#MAX_APPS} | further apps get the answers of plain checks |
-            | checks that wait for a turn on a store | {server.stores.turn.TurnQueue#MAX_WAITING} | further checks are answered as plain ones |
+            | [turns](turns.md) of a store | {server.stores.turn.TurnQueue#MAX_APPS} apps, and {server.stores.turn.TurnQueue#MAX_WAITING} waiting checks | further checks are answered as plain ones |
             | workers with a turn on a store | {core.turn.TurnLedger#MAX_WORKERS} | the oldest turn ends |
-            | apps with a row of their own in `freno status`, on the page and in the history | {server.counters.CheckCounters#MAX_APPS}, and {server.counters.CheckCounters#MAX_PAIRS} pairs of app and store | further apps are shown together as `other`, and `freno status` prints their number |
-            | apps in the list `Turns` of a store, in `/explain` and `/now` | {server.responses.AppWorkers#MAX_LISTED} | `/explain` begins with the app in question; `freno status` shows the rest |
+            | apps in reports, metrics and the history | {server.counters.CheckCounters#MAX_APPS}, and {server.counters.CheckCounters#MAX_PAIRS} pairs of app and store | further apps are shown together as `other` |
+            | apps in a store's list `Turns`, in `/explain` and `/now` | {server.responses.AppWorkers#MAX_LISTED} | `/explain` begins with the app in question; `freno status` shows the rest |
             | pairs of app and store in `freno_turn_workers` and `freno_turn_limit` | {server.features.metrics.TurnMetricsCollector#MAX_PAIRS} | the alphabetically last are left out |
             | series of `freno_app_wait_seconds_total` | {server.counters.WaitMeter#MAX_SERIES} | the series that has not grown for the longest time is dropped |
-            | throttles of a group | {core.rules.Rules#MAX_THROTTLES}, of which the last {core.rules.Rules#RESERVED_FOR_FULL_THROTTLES} are reserved for throttles that hold an app completely, on all stores | the command is refused |
-            | exemptions of a group | {core.rules.Rules#MAX_EXEMPTIONS} | the command is refused |
-            | pauses of a group | {core.rules.Rules#MAX_PAUSES} | the command is refused |
-            | apps that a pause excepts | {core.rules.Pause#MAX_EXCEPT_APPS} | the command is refused |
-            | skipped hosts of a group | {core.rules.Rules#MAX_SKIPPED_HOSTS} | the command is refused |
-            | duration of an exemption | {core.rules.Exemption#MAX_MINUTES:minutes} | the command is refused |
-            | duration of a throttle, a pause or a skipped host that is not permanent | {server.http.wire.RequestParameters#MAX_TTL_MINUTES:minutes} | the command is refused |
-            | reason of a rule | {core.rules.RuleOrigin#MAX_REASON} characters | the command is refused |
 
             ## Nodes and stores
 
             | what is limited | limit | when the limit is exceeded |
             |---|---|---|
-            | size of the configuration file | {server.config.JsonFile#MAX_BYTES:bytes} | the configuration is refused |
-            | `RaftNodes` | {server.config.NodeGroupSettings$Raft#MAX_NODES} | the configuration is refused |
-            | `Metrics` of a store that are read from its database servers | {server.config.StoreConfigReader#MAX_METRICS} | the configuration is refused |
+            | a configuration | {server.config.JsonFile#MAX_BYTES:bytes}, {server.config.NodeGroupSettings$Raft#MAX_NODES} `RaftNodes`, and {server.config.StoreConfigReader#MAX_METRICS} `Metrics` from a store's database servers | the configuration is refused |
             | discovered hosts of a store | {server.sources.StoreHostInventory#MAX_HOSTS} | host discovery counts as failed |
-            | statistics page of HAProxy | {server.sources.HaProxyDiscovery$HaProxyStatsFetcher#MAX_BYTES:bytes} | host discovery counts as failed |
-            | response of ProxySQL's admin interface | {server.sources.ProxySqlAdmin#MAX_ANSWER_BYTES:bytes} | host discovery counts as failed |
-            | response of Vitess | {server.sources.VitessDiscovery#MAX_BODY_BYTES:bytes} | host discovery counts as failed |
-            | response of Patroni | {server.sources.PatroniDiscovery#MAX_BODY_BYTES:bytes} | host discovery counts as failed |
+            | response of a source of hosts | HAProxy {server.sources.HaProxyDiscovery$HaProxyStatsFetcher#MAX_BYTES:bytes}, ProxySQL {server.sources.ProxySqlAdmin#MAX_ANSWER_BYTES:bytes}, Vitess {server.sources.VitessDiscovery#MAX_BODY_BYTES:bytes}, Patroni {server.sources.PatroniDiscovery#MAX_BODY_BYTES:bytes} | the same |
             | hosts in the Prometheus metrics | {server.features.metrics.StoreMetricsCollector#MAX_HOSTS} | the hosts of the alphabetically last stores are omitted |
             | history on disk | {server.features.history.HistoryRecorder#MAX_FINE_DISK_BYTES:megabytes} in steps of one second, and {server.features.history.HistoryRecorder#MAX_COARSE_DISK_BYTES:megabytes} in steps of ten seconds | the oldest files are deleted |
             | other groups in a share domain | {server.features.sharedomain.PeerHealthPoller#MAX_PEERS} | further groups are not polled |

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class CompatibilityPageTest {
     private static final Path PROJECT = Path.of("..");
     private static final Path PAGE = PROJECT.resolve("docs").resolve("compatibility.md");
+    private static final Path FURTHER_DIFFERENCES = PROJECT.resolve("DIFFERENCES.md");
     private static final Path LIST = Path.of("src", "test", "resources", "compatibility.md");
     private static final Pattern TEST = Pattern.compile("`(\\w+)#(\\w+)`");
 
@@ -84,8 +85,10 @@ class CompatibilityPageTest {
 
     @Test
     void everyDocumentedDifferenceAppearsInTheCompatibilityList() throws IOException {
-        List<String> differences =
-                rows(PAGE, "here").stream().map(List::getFirst).toList();
+        List<String> differences = Stream.concat(
+                        rows(PAGE, "here").stream(), rows(FURTHER_DIFFERENCES, "here").stream())
+                .map(List::getFirst)
+                .toList();
         assertThat(differences).hasSizeGreaterThan(35).doesNotHaveDuplicates();
         assertThat(rows(LIST, "difference").stream().map(List::getFirst))
                 .containsExactlyInAnyOrderElementsOf(differences);

@@ -1,6 +1,7 @@
 package dev.freno.site;
 
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A page of the manual's website.
@@ -36,9 +37,7 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("Manage jobs", "docs/slow-jobs.md", "Why is a job slow?"),
             new ManualPage("Manage jobs", "docs/read-checks.md", "Read after a write"),
             new ManualPage("Run the service", "docs/service.md", "Keep it running"),
-            new ManualPage("Run the service", "docs/high-availability.md", "Three nodes"),
-            new ManualPage("Run the service", "docs/group.md", "Operate a group"),
-            new ManualPage("Run the service", "docs/mysql-backend.md", "MySQL backend"),
+            new ManualPage("Run the service", "docs/group.md", "A group of nodes"),
             new ManualPage("Run the service", "docs/security.md", "Security"),
             new ManualPage("Run the service", "docs/metrics.md", "Monitoring"),
             new ManualPage("Run the service", "docs/signals.md", "Further metrics"),
@@ -51,7 +50,6 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("Databases", "docs/hosts.md", "Find hosts"),
             new ManualPage("Databases", "docs/mysql.md", "MySQL and MariaDB"),
             new ManualPage("Databases", "docs/postgresql.md", "PostgreSQL"),
-            new ManualPage("Databases", "docs/managed.md", "Managed databases"),
             new ManualPage("Databases", "docs/databases.md", "Load on your servers"),
             new ManualPage("freno change", "docs/change.md", "Your first purge"),
             new ManualPage("freno change", "docs/nightly-purge.md", "Purge each night"),
@@ -70,11 +68,16 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("Reference", "docs/limits.md", "Limits"),
             new ManualPage("Reference", "docs/performance.md", "Performance"),
             new ManualPage("Reference", "docs/compatibility.md", "Differences from the original"),
-            new ManualPage("Reference", "docs/glossary.md", "Glossary"));
+            new ManualPage("Reference", "docs/glossary.md", "Glossary"),
+            new ManualPage("Appendix", "BENCHMARKS.md", "Benchmarks"),
+            new ManualPage("Appendix", "OLDER-RELEASES.md", "Older releases"),
+            new ManualPage("Appendix", "DIFFERENCES.md", "Further differences"));
 
     /** Returns the last segment of the page's URL. The start page is an exception, and is served at /docs. */
     String urlSlug() {
-        return file.equals(ROUTES) ? "routes" : file.replaceAll(".*/|\\.\\w+$", "");
+        return file.equals(ROUTES)
+                ? "routes"
+                : file.replaceAll(".*/|\\.\\w+$", "").toLowerCase(Locale.ROOT);
     }
 
     String url() {

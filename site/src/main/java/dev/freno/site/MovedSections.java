@@ -110,7 +110,7 @@ final class MovedSections {
         Link link = new Link(newPlace, null);
         // The site has no page for a file such as ../RATIONALE.md, so only the text of such a link remains.
         link.appendChild(new Text(
-                newPlace.startsWith("../")
+                newPlace.startsWith("../") && !isOnSite(newPlace)
                         ? "This text is now in " + newPlace.substring(3)
                                 + ", in freno's source and in /usr/share/doc/freno."
                         : "This text has moved."));
@@ -119,6 +119,11 @@ final class MovedSections {
         page.appendChild(htmlBlock("<div " + attributes + ">"));
         page.appendChild(paragraph);
         page.appendChild(htmlBlock("</div>"));
+    }
+
+    /** Returns whether a file next to the README, such as {@code ../BENCHMARKS.md#checks}, is a page of the appendix. */
+    private static boolean isOnSite(String place) {
+        return ManualPage.ALL.stream().anyMatch(page -> place.startsWith("../" + page.file()));
     }
 
     private static HtmlBlock htmlBlock(String html) {

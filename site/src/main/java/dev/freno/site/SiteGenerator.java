@@ -45,7 +45,7 @@ public final class SiteGenerator {
     }
 
     void write() throws IOException {
-        // Markdown files next to the README are not pages, but are parsed so that links to them can be checked.
+        // Most Markdown files next to the README are not pages, but are parsed so that links to them can be checked.
         Map<String, MarkdownDocument> documents = new TreeMap<>();
         for (Path folder : List.of(checkout, checkout.resolve("docs"))) {
             for (Path path : listFolder(folder)) {

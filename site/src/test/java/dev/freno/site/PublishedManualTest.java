@@ -60,6 +60,13 @@ class PublishedManualTest {
     }
 
     @Test
+    void sectionThatMovedToTheAppendixLinksToItsNewPage() throws IOException {
+        assertThat(Files.readString(pages.resolve("upgrading.html")))
+                .contains("id=\"from-13-or-earlier\">\n<p><a href=\"../docs/older-releases#from-13-or-earlier\">");
+        assertThat(Files.readString(pages.resolve("older-releases.html"))).contains("id=\"from-13-or-earlier\"");
+    }
+
+    @Test
     void startPageOfANodeHasNoBuildInstructions() throws IOException {
         assertThat(Files.readString(pages.resolve("index.html")))
                 .contains("freno change --database")

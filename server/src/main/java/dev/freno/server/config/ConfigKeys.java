@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The catalog of all configuration keys, including the keys that features add. {@link ConfigSection} takes types, bounds and
- * defaults from this catalog. The tables of {@code docs/configuration.md} and the migration notes of
+ * defaults from this catalog. The tables of the manual and the migration notes of
  * {@link MigrationNotes} are derived from it, too.
  */
 public final class ConfigKeys {
@@ -41,10 +41,10 @@ public final class ConfigKeys {
                 ListenPort | integer, 0–65535 | 8087 | original | TCP port of the HTTP API. With 0, the operating system picks a free port; use 0 only for a node without a group
                 ListenHost | string | "" | protects | address on which the HTTP API listens; empty for all interfaces
                 HttpAdvertise | string: `host`, `host:port` | "" | | address at which other nodes reach this node's HTTP API; by default the host of `RaftBind`, or with a MySQL backend the machine's host name
-                FollowerRequests | `forward`, `refuse` | "forward" | rare | whether a follower forwards checks and commands to the leader, or refuses them with an answer that names the leader
-                StandbyProbeMillis | integer, 10–60000 | 1000 | rare | shortest time between two probes of a host for the same metric [while this node is a follower](#nodes-that-do-not-lead)
+                FollowerRequests | `forward`, `refuse` | "forward" | rare | whether a follower forwards checks and commands, or refuses them and names the leader
+                StandbyProbeMillis | integer, 10–60000 | 1000 | rare | shortest time between two probes of a host for the same metric while this node is a follower. Its own reports can show "stale" between two probes
                 DefaultThrottleTTLMinutes | integer, 0–5256000 | 60 | original | how long a throttle lasts if it is set without a TTL; with 0, such a throttle never expires
-                HistoryHours | integer, 0–8784 | 48 | | how long the [recorded history](#the-recorded-past) is kept. With 0, the node keeps only events, in memory, for an hour
+                HistoryHours | integer, 0–8784 | 48 | | how long the history is kept in `RaftDataDir`; a node that cannot write there keeps less, in memory. With 0, the node keeps only events, in memory, for an hour
                 EnableProfiling | boolean | false | original, rare | accepted for compatibility with the original freno; has no effect
                 """),
             parseTable("access", "", """
@@ -59,18 +59,18 @@ public final class ConfigKeys {
                 tls_server_config.client_ca_file | string | "" | protects | PEM file with the CAs that sign client certificates
                 tls_server_config.client_auth_type | `NoClientCert`, `VerifyClientCertIfGiven`, `RequireAndVerifyClientCert` | "NoClientCert" | protects | whether clients need a certificate
                 tls_server_config.min_version | `TLS12`, `TLS13` | "TLS12" | protects | oldest TLS version that the node accepts
-                Hosts | list of strings | [] | | host names of the node. If the `Host` header has another name, freno [refuses](security.md#other-web-sites) commands and requests for reports; empty to accept any name
-                MutatingGet | boolean | true | protects | whether commands can be sent with GET and HEAD, as clients of the original freno do, or only with [POST and DELETE](http.md#control)
+                Hosts | list of strings | [] | | host names of the node, against [DNS rebinding](security.md#other-web-sites); empty to accept any name
+                MutatingGet | boolean | true | protects | whether commands can be sent [with GET and HEAD](security.md#other-web-sites), as clients of the original freno do
                 TrustedProxies | list of strings | [] | | addresses and networks, such as `10.0.0.0/8`, of proxies \
                 whose `X-Forwarded-For` header freno trusts. `/recent-apps` ignores this list, and shows the header \
                 from any sender
                 """),
             parseTable("group", "", """
-                RaftDataDir | string | | original | directory in which the node stores throttles and other rules. Only freno's user should have access; in a container, use a volume. By default `$XDG_STATE_HOME/freno`, `~/.local/state/freno`, or for root `/var/lib/freno`. The systemd unit can write to another directory only if `ReadWritePaths=` names it
+                RaftDataDir | string | | original | directory in which the node stores throttles and other rules. By default `$XDG_STATE_HOME/freno`, `~/.local/state/freno`, or for root `/var/lib/freno`. The systemd unit can write to another directory only if `ReadWritePaths=` names it
                 RaftBind | string: `host:port` | "127.0.0.1:10008" | original | raft address of this node, which is also the node's name in the group
                 RaftNodes | list of strings | [] | original | raft addresses of all members of the group, including this node, at most 15; empty for a single node
                 DefaultRaftPort | integer, 0–65535 | 0 | original, rare | port for addresses in `RaftBind` and `RaftNodes` that have no port
-                GroupSecret | string, or list of two | | original, protects | the output of `freno group secret`, which [protects the connections between the nodes](security.md#between-nodes). List two secrets [while you rotate the secret](group.md#the-secret-of-the-group)
+                GroupSecret | string, or list of two | | original, protects | the output of `freno group secret`, which [protects the connections between the nodes](security.md#between-nodes)
                 RaftTLS | object | | protects, rare | your own certificates for the raft port, instead of those derived from `GroupSecret`; `Certificate`, `Key` and `CA` are required
                 RaftTLS.Certificate | string | "" | rare | PEM file with this node's certificate chain
                 RaftTLS.Key | string | "" | rare | PEM file with this node's private key, in PKCS #8
@@ -78,17 +78,17 @@ public final class ConfigKeys {
                 RaftTLS.Mutual | boolean | true | rare | whether a connecting node must present a certificate, too; `false` requires `RaftInsecure` if other machines can reach the raft port
                 RaftInsecure | boolean | false | original, rare | `true` gives everybody who reaches the raft port [control over the group](security.md#between-nodes)
                 ForceLeadership | boolean | false | | `true` makes this node answer as leader in an [emergency](group.md#in-an-emergency)
-                BackendMySQLHost | string | "" | original, rare | host of the [MySQL backend](mysql-backend.md), without a port
+                BackendMySQLHost | string | "" | original, rare | host of the [MySQL backend](group.md#a-mysql-backend), without a port
                 BackendMySQLPort | integer, 1–65535 | 3306 | original, rare | port of the MySQL backend
                 BackendMySQLSchema | string | "" | original, rare | schema with freno's tables; required if `BackendMySQLHost` is set
                 BackendMySQLUser | string | "" | original, rare | freno's account on the MySQL backend
                 BackendMySQLPassword | string | "" | original, rare | password of `BackendMySQLUser`
                 BackendMySQLCollation | string | "" | original, rare | collation of connections to the MySQL backend; empty for the default collation of utf8mb4
-                BackendMySQLTLS | object | | protects, rare | TLS for connections to the MySQL backend, with the same keys as a store's [`TLS`](#connections-to-databases)
+                BackendMySQLTLS | object | | protects, rare | [TLS](#connections-to-databases) for the MySQL backend
                 DataCenter | string | "" | original, rare | only used for the default of `Domain`
                 Environment | string | "" | original, rare | only used for the default of `Domain`
-                Domain | string | | original, rare | with a MySQL backend, the nodes that have the same `Domain` form a group and elect a leader. Up to 32 characters; by default `<DataCenter>:<Environment>`
-                ShareDomain | string | "" | original, rare | with a MySQL backend, groups that have the same `ShareDomain` [refuse checks of a store that one of them reports as unhealthy](mysql-backend.md#share-domains); up to 32 characters
+                Domain | string | | original, rare | with a MySQL backend, the nodes that have the same `Domain` form a group. Up to 32 characters; by default `<DataCenter>:<Environment>`
+                ShareDomain | string | "" | original, rare | name of the group's [share domain](group.md#share-domains), up to 32 characters
                 """),
             parseTable("stores", "Stores.MySQL", """
                 User | string | "" | original | freno's account on the database servers
@@ -97,16 +97,16 @@ public final class ConfigKeys {
                 TLS | object | | | TLS for [connections to databases](#connections-to-databases)
                 Collation | string | "" | original, rare | collation of freno's connections; empty for the default collation of utf8mb4
                 MetricQuery | string | "" | original, guards | what to measure on the hosts: the [name of a built-in metric](signals.md), or your own `select …`, `with …` or `show …`; empty for the [replication lag](lag.md)
-                Ask | `all`, `replicas`, `primary` | "all" | | which hosts to probe: all listed hosts, only the replicas, or only the primary. On MySQL, the lag is always measured on the replicas. Built-in metrics that are measured in seconds, such as `lag`, do not inherit `primary` from their cluster
+                Ask | `all`, `replicas`, `primary` | "all" | | which hosts to probe. On MySQL, the lag is always measured on the replicas. Built-in metrics that are measured in seconds, such as `lag`, do not inherit `primary` from their cluster
                 Primary | string: `host`, `host:port` | | | address of the primary, if freno [cannot discover it](mysql.md#when-the-primary-cannot-be-asked)
                 MetricIsAge | boolean | false | | whether your own `select` returns an age, which [cannot grow faster than the clock](lag.md#what-a-200-proves)
                 ThrottleThreshold | number from 0 | | original, guards | the highest value of the metric at which apps may write. For the lag, give seconds or a duration such as `"500ms"`; the default is 1. For your own query, the default is 0
                 Watch | boolean | false | | record the metric, but never refuse writes because of its value. On by default for the metric `snapshot`, and for `busy` without a threshold
                 Turns | `on`, `replicas`, `off` | "on" | | whether workers take [turns](turns.md); with `replicas`, the load on the primary does not limit the turns. With `off`, only a `Capacity` gives and limits turns
                 TurnApps | list of strings | [] | | apps whose plain checks [take turns by a delayed answer](turns.md#the-originals-ruby-gem)
-                Capacity | integer, 0–100000 | 0 | guards | how many [active sessions](databases.md#active-sessions) the primary can serve at once. Turns fill the primary up to this number, and plain write checks are refused while other sessions fill it; 0 for no such limit
-                Foresight | boolean | false | guards | refuse plain write checks while a replica's [backlog](turns.md#plain-checks) is too large
-                ProbeIntervalMillis | integer, 1–60000 | 50 | rare | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#queries)
+                Capacity | integer, 0–100000 | 0 | guards | how many [sessions the primary can serve at once](primary.md#set-a-capacity); 0 for no such limit
+                Foresight | boolean | false | guards | [refuse plain write checks](turns.md#plain-checks) while a replica's backlog is too large
+                ProbeIntervalMillis | integer, 1–60000 | 50 | rare | time between two [probes of a host](databases.md#queries)
                 MaxProbeMillis | integer, 0–60000 | 500 | rare | probe interval for hosts whose lag is [far below the threshold](databases.md#queries); 0 turns this slower probing off
                 DormantProbeMillis | integer, 0–300000 | 0 | rare | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
                 ProbeDeadlineMillis | integer, 1–60000 | 1000 | rare | timeout for connecting to a host, and for each query. A [login](databases.md#logins-that-are-slow-or-hang) gets at least 12 s
@@ -145,7 +145,7 @@ public final class ConfigKeys {
                 Json.Token | string | "" | | bearer token
                 """),
             parseTable("policy", "Stores.MySQL.Clusters.<name>", """
-                RequiredClusters | list of strings | [] | original, guards | other clusters that must also be healthy before apps may write to this cluster; each is compared with its own thresholds
+                RequiredClusters | list of strings | [] | original, guards | other clusters that must also be healthy, each by its own thresholds
                 RecoveryDurationMillis | integer, 0–86400000 | 0 | original, guards | how long a cluster that refused writes must stay healthy before freno allows writes again
                 RecoveryThreshold | number from 0 | | original, guards | during recovery, the cluster counts as \
                 healthy only while its [first metric](#several-metrics) is at or below this value. That metric's \
@@ -161,11 +161,11 @@ public final class ConfigKeys {
                 HAProxySettings.Port | integer, 1–65535 | | | port of the statistics page; required with `Host`
                 HAProxySettings.Addresses | string | "" | | several statistics pages, instead of `Host` and `Port`: a comma-separated list of `host`, `host:port` or URLs
                 HAProxySettings.PoolName | string | | | required: the HAProxy backend whose servers are the store's hosts
-                HAProxySettings.UseServerAddress | boolean | false | | connect to the addresses in the `addr` column of the statistics page, instead of the servers' names; requires `stats show-legends`
-                ProxySQLSettings.Addresses | list of strings | | | ProxySQL's admin interfaces, on port 6032 by default. freno tries them in this order; an address that fails moves to the end of the list for 30 s
+                HAProxySettings.UseServerAddress | boolean | false | | connect to the servers' addresses instead of their names, which may be only labels; requires `stats show-legends`
+                ProxySQLSettings.Addresses | list of strings | | | ProxySQL's admin interfaces, on port 6032 by default
                 ProxySQLSettings.User | string | | | an account of `admin-stats_credentials` or `admin-admin_credentials`
                 ProxySQLSettings.Password | string | | | password of `ProxySQLSettings.User`
-                ProxySQLSettings.TLS | object | | | TLS for the admin interfaces, with the same keys as a store's [`TLS`](#connections-to-databases)
+                ProxySQLSettings.TLS | object | | | [TLS](configuration.md#connections-to-databases) for the admin interfaces
                 ProxySQLSettings.HostgroupID | integer from 0 | | | required: the hostgroup whose servers are the store's hosts
                 ProxySQLSettings.IgnoreServerTTLSecs | integer, 0–86400 | 0 | | how long a server that was left out must be `ONLINE` before freno uses it again; 0 means 30 s
                 VitessSettings.GRPCAddress | string: `host:port` | "" | | gRPC address of vtctld; used instead of `API`
@@ -175,13 +175,13 @@ public final class ConfigKeys {
                 VitessSettings.Shard | string | "" | | use only the tablets of this shard; empty for all shards
                 VitessSettings.Cells | list of strings | | | use only the tablets of these cells; empty for all cells
                 VitessSettings.TimeoutSecs | integer, 0–300 | 0 | | timeout of a request to vtctld; 0 means 5 s
-                PatroniSettings.Addresses | list of strings | [] | | for PostgreSQL: the REST APIs of Patroni members, as `host`, `host:port` (port 8008 by default) or URLs. freno tries them in this order; an address that fails moves to the end of the list for 30 s
+                PatroniSettings.Addresses | list of strings | [] | | for PostgreSQL: the REST APIs of Patroni members, as `host`, `host:port` (port 8008 by default) or URLs
                 DnsSettings.Name | string | | | required: the DNS name to look up
                 DnsSettings.Port | integer, 0–65535 | 0 | | port of the hosts from A and AAAA records; 0 for the cluster's `Port`
                 DnsSettings.Type | `A`, `AAAA`, `SRV` | "" | | type of the DNS records that list the hosts; empty for both A and AAAA
-                ReplicationSettings.Seeds | list of strings | | | required: one or more servers of the cluster, from which freno [finds the others](hosts.md#replication)
-                ReplicationSettings.Replicas | list of strings | [] | | the replicas to watch; empty to let freno find them
-                ReplicationSettings.ForgetAfterSeconds | integer, 0–2592000 | 0 | | after how long freno [forgets a server that is gone](hosts.md#retire-a-server); 0 for never
+                ReplicationSettings.Seeds | list of strings | | | required: one or more servers of the cluster
+                ReplicationSettings.Replicas | list of strings | [] | | the replicas to watch, as with `--replica`, if the primary lists addresses that freno cannot reach; empty to let freno find them
+                ReplicationSettings.ForgetAfterSeconds | integer, 0–2592000 | 0 | | after how long freno [forgets a server that is gone](#retire-a-server); 0 for never
                 StaticHostsSettings.Hosts | list of strings | [] | | a fixed list of hosts, each as `name`, `name:port`, `[::1]` or `[::1]:port`
                 """));
 

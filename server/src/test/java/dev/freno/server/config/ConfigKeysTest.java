@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -23,12 +25,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Checks that the documented table of keys matches what the configuration loader accepts. */
 class ConfigKeysTest {
-    private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+    /** The table whose keys stand beside the text about each source of hosts, in {@code docs/hosts.md}. */
+    private static final String HOST_SOURCES = "sources";
+
     private static final Path SOURCES = Path.of("src", "main", "java", "dev", "freno", "server");
     private static final Pattern LITERAL = Pattern.compile("\"([A-Za-z]\\w+)\"");
     private static final Pattern BOUNDS = Pattern.compile("integer(?:, (-?\\d+)–(\\d+)| from (\\d+))");
@@ -299,36 +304,48 @@ class ConfigKeysTest {
     }
 
     private static String withTable(String page, String name, List<ConfigKeys.KeyDescription> keys) {
-        if (keys.isEmpty()) {
-            return page;
-        }
         String begin = "<!-- begin: " + name + ", rendered from ConfigKeys -->\n";
         assertThat(page).contains(begin);
         int from = page.indexOf(begin) + begin.length();
         return page.substring(0, from) + rendered(keys) + page.substring(page.indexOf("<!-- end -->", from));
     }
 
-    private static String withTables(String page) {
+    private static String withTables(String page, Map<String, List<ConfigKeys.KeyDescription>> tables) {
         String changed = page;
-        for (ConfigKeys.KeyTable table : new ConfigKeys(Features.PLUGINS.features()).documentationTables()) {
-            List<ConfigKeys.KeyDescription> common = new ArrayList<>();
-            List<ConfigKeys.KeyDescription> rare = new ArrayList<>();
-            table.keys().forEach(key -> (key.marks().contains("rare") ? rare : common).add(key));
-            changed = withTable(withTable(changed, table.name(), common), "rare " + table.name(), rare);
+        for (Map.Entry<String, List<ConfigKeys.KeyDescription>> table : tables.entrySet()) {
+            changed = withTable(changed, table.getKey(), table.getValue());
         }
         return changed;
     }
 
-    @Tag("all-features")
-    @Test
-    void configurationPageContainsTheGeneratedKeyTables() throws IOException {
-        String page = Files.readString(PAGE);
-        Path written = Path.of("target", "golden", "configuration.md");
-        Files.createDirectories(written.getParent());
-        Files.writeString(written, withTables(page));
+    /** Returns the keys of a page, by the name of the table that lists them. */
+    private static Map<String, List<ConfigKeys.KeyDescription>> tablesOf(String fileName) {
+        Map<String, List<ConfigKeys.KeyDescription>> tables = new TreeMap<>();
+        for (ConfigKeys.KeyTable table : new ConfigKeys(Features.PLUGINS.features()).documentationTables()) {
+            boolean isSource = table.name().equals(HOST_SOURCES);
+            if (fileName.equals(isSource ? "hosts.md" : "configuration.md")) {
+                for (ConfigKeys.KeyDescription key : table.keys()) {
+                    String name = isSource
+                            ? key.name().substring(0, key.name().indexOf('.'))
+                            : (key.marks().contains("rare") ? "rare " : "") + table.name();
+                    tables.computeIfAbsent(name, _ -> new ArrayList<>()).add(key);
+                }
+            }
+        }
+        return tables;
+    }
 
-        assertThat(page)
-                .as("docs/configuration.md, against target/golden/configuration.md")
-                .isEqualTo(withTables(page));
+    @Tag("all-features")
+    @ParameterizedTest
+    @ValueSource(strings = {"configuration.md", "hosts.md"})
+    void pageContainsTheGeneratedKeyTables(String fileName) throws IOException {
+        String page = Files.readString(Path.of("..", "docs", fileName));
+        String expected = withTables(page, tablesOf(fileName));
+        Path written = Path.of("target", "golden", fileName);
+        Files.createDirectories(written.getParent());
+        Files.writeString(written, expected);
+
+        assertThat(tablesOf(fileName)).hasSizeGreaterThan(5);
+        assertThat(page).as("docs/" + fileName + ", against " + written).isEqualTo(expected);
     }
 }

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the limits in {@code docs/http.md} match the code. */
+/** Tests that the limits in {@code docs/limits.md} match the code. */
 class LimitsPageTest {
-    private static final Path PAGE = Path.of("..", "docs", "http.md");
+    private static final Path PAGE = Path.of("..", "docs", "limits.md");
     private static final String BEGIN = "<!-- begin: limits, rendered by LimitsPageTest -->\n";
 
     /** Matches a placeholder for a constant: its class, its name, and optionally a record component. */
@@ -31,7 +31,7 @@ class LimitsPageTest {
             | body of any other request, which freno ignores | {http.HttpLimits#DEFAULT.maxBody} B | the connection is closed |
             | time from opening a connection until the headers of its first request have arrived | {http.HttpLimits#DEFAULT.firstRequest} | the connection is closed |
             | time from the headers of one request until those of the next request on the same connection (keep-alive) | {http.HttpLimits#DEFAULT.nextRequest} | the connection is closed |
-            | open connections | about 38,000, or more [with more memory](performance.md) | the connections that have been idle longest are closed |
+            | open connections | about 38,000, or more [with a larger heap](installing.md#what-a-node-needs) | the connections that have been idle longest are closed |
             | waiting checks (with `wait`) | {stores.check.WaitingChecks#MAX_WAITING}, and {stores.check.WaitingChecks#MAX_WAITING_PER_CLIENT} per client | the check is answered without waiting |
             | checks that a follower is forwarding to the leader | {http.nodes.LeaderForwarder$ForwardingLimits#DEFAULT.checks} | 404 `NO_LEADER` |
             | commands in progress | {http.routes.RouteTable#MAX_COMMANDS} | 503 |

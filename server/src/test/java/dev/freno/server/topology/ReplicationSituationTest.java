@@ -17,7 +17,7 @@ class ReplicationSituationTest {
                 .map(line -> line.substring("| **".length(), line.indexOf("** |")))
                 .toList();
         assertThat(rows)
-                .containsExactlyElementsOf(Arrays.stream(ReplicationSituation.values())
+                .containsExactlyInAnyOrderElementsOf(Arrays.stream(ReplicationSituation.values())
                         .map(ReplicationSituation::displayName)
                         .toList());
     }

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Defines every metric of a node, one per line: {@code name | labels | key in /debug/vars | meaning}. {@code /metrics},
- * {@code /debug/vars} and {@code docs/metrics.md} all follow this catalog.
+ * Defines every metric of a node, one per line: {@code name | labels | key in /debug/vars | meaning}. {@code /metrics}
+ * and {@code /debug/vars} follow this catalog. The meaning is the metric's {@code HELP}, and its only documentation.
  *
  * <p>Names that end in {@code _total} are counters, and the others are gauges. In a {@code /debug/vars} key, labels
  * appear in angle brackets, and {@code mysql.<store>} stands for the store's type and name. {@link MetricSamples#toDebugVars}

@@ -709,7 +709,7 @@ class PageIT {
             inspect("docs-found", "#found", "In an emergency");
             browser.pressKey("ArrowDown");
             browser.pressKey("Enter");
-            browser.awaitText("h1", "Operate a group of nodes");
+            browser.awaitText("h1", "A group of nodes");
             assertThat(browser.evalJavaScript("location.hash").asString()).isEqualTo("#in-an-emergency");
             inspect("docs-groups", "article", "emergency");
             // An old link to a section that is now a page of its own.

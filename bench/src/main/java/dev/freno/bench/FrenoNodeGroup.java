@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -60,6 +61,16 @@ public final class FrenoNodeGroup implements AutoCloseable {
      * @param stores a member of the configuration's JSON object {@code Stores}
      */
     public FrenoNodeGroup(List<List<String>> serveCommandLines, String stores, Path directory) throws IOException {
+        this(serveCommandLines, Collections.nCopies(serveCommandLines.size(), ""), stores, directory);
+    }
+
+    /**
+     * Starts a raft group whose JVMs get additional options.
+     *
+     * @param jvmOptions for each node, the options separated by spaces
+     */
+    public FrenoNodeGroup(List<List<String>> serveCommandLines, List<String> jvmOptions, String stores, Path directory)
+            throws IOException {
         int size = serveCommandLines.size();
         int raft = FreePorts.allocate();
         int advertised = FreePorts.allocate();
@@ -85,8 +96,8 @@ public final class FrenoNodeGroup implements AutoCloseable {
             List<String> command = ChildProcess.appendArguments(
                     List.of(
                             "/usr/bin/env",
-                            "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file="
-                                    + Files.writeString(home.resolve("hosts"), hosts)),
+                            "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + Files.writeString(home.resolve("hosts"), hosts)
+                                    + " " + jvmOptions.get(self - 1)),
                     serveCommandLines.get(self - 1).toArray(String[]::new));
             nodes.add(new FrenoNodeProcess(self, http, command, home, """
                     {"ListenPort": %1$d, "HttpAdvertise": "n%2$d:%3$d", "RaftBind": "n%2$d:%4$d", "RaftNodes": [%5$s],
@@ -123,6 +134,14 @@ public final class FrenoNodeGroup implements AutoCloseable {
         return proxyLinks.stream()
                 .filter(link -> link.from == node || link.to == node)
                 .toList();
+    }
+
+    /** Delays all traffic between the nodes by half of the given time in each direction. */
+    public void setRoundTrip(Duration roundTrip) {
+        for (InterNodeProxy link : proxyLinks) {
+            link.proxy.clientToServer().setLatency(roundTrip.dividedBy(2));
+            link.proxy.serverToClient().setLatency(roundTrip.dividedBy(2));
+        }
     }
 
     /** Removes all injected network faults between the nodes. */

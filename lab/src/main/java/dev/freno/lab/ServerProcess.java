@@ -32,6 +32,7 @@ public abstract class ServerProcess {
     private volatile boolean shouldBeRunning;
     private volatile boolean frozen;
     private @Nullable ChildProcess slowdown;
+    private @Nullable CpuQuota cpuQuota;
 
     /**
      * Creates a server process for tests, without starting it.
@@ -200,10 +201,27 @@ public abstract class ServerProcess {
     }
 
     /**
-     * Kills the script that slows down the server with alternating SIGSTOP and SIGCONT. The server's process may be
-     * left stopped, so the caller may have to send SIGCONT.
+     * Limits the server's main process to the given share of one core, until the server is resumed, frozen or killed.
+     * Harmless if the server is not running.
+     */
+    public final synchronized void limitCpu(double share) {
+        resumeProcess();
+        if (isAlive()) {
+            cpuQuota = ProcessHandle.of(pid())
+                    .map(process -> new CpuQuota(process, share))
+                    .orElse(null);
+        }
+    }
+
+    /**
+     * Ends the SIGSTOP and SIGCONT signals of {@link #slowDown} and {@link #limitCpu}. The server's process may be left
+     * stopped, so the caller may have to send SIGCONT.
      */
     private void endSlowdown() {
+        if (cpuQuota != null) {
+            cpuQuota.close();
+            cpuQuota = null;
+        }
         if (slowdown != null) {
             slowdown.close();
             slowdown = null;

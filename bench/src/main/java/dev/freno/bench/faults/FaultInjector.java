@@ -6,9 +6,11 @@ import dev.freno.bench.FrenoNodeProcess;
 import dev.freno.bench.faults.FaultPlan.PlannedFault;
 import dev.freno.lab.LabException;
 import dev.freno.lab.MariaDbCluster;
+import dev.freno.lab.SlowDisk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Injects planned faults into the freno nodes, their network and the databases, and repairs the faults. A fault that
@@ -18,8 +20,13 @@ final class FaultInjector {
     private static final int SHAKY_REPLICA = 1;
 
     private final FrenoNodeGroup group;
+    private final LeaderMonitor watch;
     private final MariaDbCluster lab;
     private final RequestJournal journal;
+    private final SlowDisk disk;
+    private final RequestPace pace;
+    private final BrokenLinks brokenLinks = new BrokenLinks();
+    private Conditions conditions = Conditions.NORMAL;
     private boolean hasDatabaseFault;
     private long storeBadFromNanos;
     private List<ReplicaStallPeriod> stallPeriods = new ArrayList<>();
@@ -41,10 +48,46 @@ final class FaultInjector {
         }
     }
 
-    FaultInjector(FrenoNodeGroup group, MariaDbCluster lab, RequestJournal journal) {
+    FaultInjector(
+            FrenoNodeGroup group,
+            LeaderMonitor watch,
+            MariaDbCluster lab,
+            SlowDisk disk,
+            RequestPace pace,
+            RequestJournal journal) {
         this.group = group;
+        this.watch = watch;
         this.lab = lab;
+        this.disk = disk;
+        this.pace = pace;
         this.journal = journal;
+    }
+
+    /** Applies the conditions to all nodes. Call this only while no fault is active. */
+    void applyConditions(Conditions newConditions) {
+        conditions = newConditions;
+        disk.setFsyncDelay(conditions.fsyncDelay());
+        group.setRoundTrip(conditions.roundTrip());
+        pace.adaptTo(conditions);
+        if (conditions.cpuPercent() > 0) {
+            group.nodes().forEach(node -> node.limitCpu(conditions.cpuPercent() / 100.0));
+        }
+    }
+
+    /** Returns the nodes that run and reach a majority in spite of the active faults. */
+    List<FrenoNodeProcess> nodesWithMajority() {
+        List<FrenoNodeProcess> nodes = group.nodes();
+        List<Integer> running =
+                runningNodes().stream().map(FrenoNodeProcess::nodeNumber).toList();
+        return brokenLinks.findNodesWithMajority(running, nodes.size()).stream()
+                .map(number -> nodes.get(number - 1))
+                .toList();
+    }
+
+    private List<FrenoNodeProcess> runningNodes() {
+        return group.nodes().stream()
+                .filter(node -> node.shouldBeRunning() && !node.isFrozen())
+                .toList();
     }
 
     /** Injects a fault, and returns a description that names the fault and the affected node, if any. */
@@ -82,13 +125,15 @@ final class FaultInjector {
     }
 
     private String injectNodeFault(PlannedFault fault) {
-        List<FrenoNodeProcess> running = group.nodes().stream()
-                .filter(node -> node.shouldBeRunning() && !node.isFrozen())
-                .toList();
+        List<FrenoNodeProcess> running = runningNodes();
         if (running.isEmpty()) {
             return fault.kind() + " (left out: no node runs)";
         }
-        FrenoNodeProcess leader = group.leader().filter(running::contains).orElse(running.getFirst());
+        // A single /leader-check could miss the leader, because a node that is short of CPU answers late.
+        FrenoNodeProcess leader = running.stream()
+                .filter(node -> node.nodeNumber() == watch.lastLeader())
+                .findFirst()
+                .orElse(running.getFirst());
         List<FrenoNodeProcess> followers =
                 running.stream().filter(node -> node != leader).toList();
         FrenoNodeProcess victim =
@@ -101,19 +146,22 @@ final class FaultInjector {
         List<InterNodeProxy> link = wires.stream()
                 .filter(wire -> wire.from() == other || wire.to() == other)
                 .toList();
-        Duration delay = Duration.ofMillis(fault.pick() % 300);
+        Duration delay = Duration.ofMillis(
+                Math.max(fault.pick() % 300, conditions.roundTrip().toMillis() / 2));
         switch (fault.kind()) {
             case FREEZE -> victim.freezeProcess();
             case KILL -> victim.kill();
             case RESTART -> victim.sendShutdownSignal("TERM");
             // Killing all nodes at once simulates a power failure.
             case KILL_ALL -> group.nodes().forEach(FrenoNodeProcess::kill);
-            case ISOLATE -> wires.forEach(wire -> wire.proxy().closeAndRefuseConnections());
-            case UNPLUG -> wires.forEach(wire -> wire.proxy().blockTraffic());
-            case MUTE -> wires.forEach(wire -> wire.outgoingTrafficOf(number).dropTraffic());
-            case DEAFEN -> wires.forEach(wire -> wire.incomingTrafficOf(number).dropTraffic());
-            case CUT_LINK -> link.forEach(wire -> wire.proxy().closeAndRefuseConnections());
-            case HANG_LINK -> link.forEach(wire -> wire.proxy().blockTraffic());
+            case ISOLATE -> breakLinks(wires, wire -> wire.proxy().closeAndRefuseConnections());
+            case UNPLUG -> breakLinks(wires, wire -> wire.proxy().blockTraffic());
+            case MUTE ->
+                breakLinks(wires, wire -> wire.outgoingTrafficOf(number).dropTraffic());
+            case DEAFEN ->
+                breakLinks(wires, wire -> wire.incomingTrafficOf(number).dropTraffic());
+            case CUT_LINK -> breakLinks(link, wire -> wire.proxy().closeAndRefuseConnections());
+            case HANG_LINK -> breakLinks(link, wire -> wire.proxy().blockTraffic());
             case SLOW ->
                 wires.forEach(wire -> {
                     wire.outgoingTrafficOf(number).setLatency(delay);
@@ -126,9 +174,21 @@ final class FaultInjector {
         return fault.kind() + " " + victim.name();
     }
 
-    /** Repairs all injected faults as far as possible. Stopped nodes are restarted, but may not be ready on return. */
+    private void breakLinks(List<InterNodeProxy> wires, Consumer<InterNodeProxy> fault) {
+        for (InterNodeProxy wire : wires) {
+            brokenLinks.add(wire.from(), wire.to());
+            fault.accept(wire);
+        }
+    }
+
+    /**
+     * Repairs all injected faults as far as possible. Stopped nodes are restarted, but may not be ready on return. Slow
+     * disks and the distance stay, but the CPU limit ends, because a JVM needs a minute to start on a tenth of a core.
+     */
     void repairAllFaults() {
         group.clearNetworkFaults();
+        brokenLinks.clear();
+        applyConditions(conditions.withoutCpuLimit());
         group.nodes().forEach(node -> journal.runAndRecordErrors("thaw " + node.name(), node::resumeProcess));
         journal.runAndRecordErrors("heal the store", this::repairDatabases);
         for (FrenoNodeProcess node : group.nodes()) {

@@ -4,26 +4,36 @@ import dev.freno.bench.FrenoNodeGroup;
 import dev.freno.bench.FrenoNodeProcess;
 import dev.freno.bench.SimpleHttpClient;
 import dev.freno.bench.StoresConfigJson;
+import dev.freno.bench.faults.FaultPlan.FaultRound;
+import dev.freno.lab.ChildProcess;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MariaDbTestServer;
+import dev.freno.lab.SlowDisk;
 import dev.freno.lab.TrueLagMonitor;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Injects faults into a raft group of three nodes, and verifies the responses that clients received. Each round injects
  * one fault, or two overlapping faults, and then repairs them. The same seed yields the same faults, but which node is
  * the leader is not deterministic.
+ *
+ * <p>A round may also have hard {@link Conditions}. Besides safety, the suite demands progress: whenever a majority of
+ * the nodes can reach each other, one of them must answer a {@link ProgressProbe} within {@link #PROGRESS_LIMIT}.
  *
  * <p>The suite always ends with a result, even if the group or the fault injection fails. Periodically, and at the end,
  * the clients stop, and the rules on all nodes are compared with the clients' commands.
@@ -46,6 +56,7 @@ public final class FaultSuite implements AutoCloseable {
     /** The index of the replica that is never stalled or frozen, and that is promoted in a failover or switchover. */
     static final int HEALTHY_REPLICA = 0;
 
+    private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(30);
     private static final int CLIENTS = 3;
     private static final Duration TRUTH_INTERVAL = Duration.ofMillis(20);
     private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(90);
@@ -58,6 +69,9 @@ public final class FaultSuite implements AutoCloseable {
     private final LeaderMonitor watch;
     private final TrueLagMonitor trueLag;
     private final FaultInjector injector;
+    private final RequestPace pace = new RequestPace();
+    private final boolean hasMixedVersions;
+    private Duration longestWaitForProgress = Duration.ZERO;
     private int rounds;
     private int clients;
 
@@ -76,10 +90,29 @@ public final class FaultSuite implements AutoCloseable {
         this.out = out;
         out.println("seed " + seed);
         journal = new RequestJournal(directory.resolve("calls.log"));
-        group = new FrenoNodeGroup(nodeCommands, storesJson(lab), directory);
-        watch = new LeaderMonitor(group);
+        hasMixedVersions = Set.copyOf(nodeCommands).size() > 1;
+        SlowDisk disk = new SlowDisk(directory);
+        group = new FrenoNodeGroup(nodeCommands, slowDiskOptions(disk, nodeCommands, out), storesJson(lab), directory);
+        watch = new LeaderMonitor(group, pace);
         trueLag = new TrueLagMonitor(lab, TRUTH_INTERVAL);
-        injector = new FaultInjector(group, lab, journal);
+        injector = new FaultInjector(group, watch, lab, disk, pace, journal);
+    }
+
+    /** Returns the JVM option of the slow disk for each node, or an empty option if the node's JVM cannot use it. */
+    private static List<String> slowDiskOptions(SlowDisk disk, List<List<String>> nodeCommands, PrintStream out) {
+        Map<List<String>, String> options = new HashMap<>();
+        for (List<String> command : Set.copyOf(nodeCommands)) {
+            List<String> launcher = command.subList(0, command.lastIndexOf("serve"));
+            if (disk.worksWith(ChildProcess.appendArguments(launcher, "--version"))) {
+                options.put(command, disk.jvmOption());
+            } else {
+                out.println("no slow disk for the nodes of " + launcher.getFirst()
+                        + ", whose Java runtime cannot load an agent; use a checkout and a full JDK");
+            }
+        }
+        return nodeCommands.stream()
+                .map(command -> options.getOrDefault(command, ""))
+                .toList();
     }
 
     /** Returns the JSON configuration of the stores "steady" and "shaky", both with the default lag metric. */
@@ -99,26 +132,32 @@ public final class FaultSuite implements AutoCloseable {
      * 100.
      */
     public int run(Duration time) {
-        FaultPlan plan = new FaultPlan(seed);
         long end = System.nanoTime() + time.toNanos();
+        Stream<FaultRound> plan = Stream.generate(new FaultPlan(seed)::nextRound);
+        return run(plan.takeWhile(_ -> System.nanoTime() < end).iterator(), PROGRESS_LIMIT);
+    }
+
+    /** Runs the given rounds, or stops at the first round with a violation. Returns the number of violations. */
+    int run(Iterator<FaultRound> plan, Duration progressLimit) {
         do {
             List<ThrottleRuleClient> working = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
-                working.add(new ThrottleRuleClient(++clients, seed, group, watch, journal));
+                working.add(new ThrottleRuleClient(++clients, seed, group, watch, pace, journal));
             }
-            while (shouldContinue(end) && !journal.isFull()) {
-                runRound(plan.nextRound());
+            while (shouldContinue(plan) && !journal.isFull()) {
+                runRound(plan.next(), progressLimit);
             }
             working.forEach(ThrottleRuleClient::close);
             verifyFinalThrottleRules();
             verifySafetyInvariants();
-        } while (shouldContinue(end) && removeAllThrottleRules());
+        } while (shouldContinue(plan) && removeAllThrottleRules());
         // A run without an acknowledged command or a leader has tested nothing, and must not pass.
         if (journal.acknowledgedCommandCount() == 0 || watch.leadershipClaimCount() == 0) {
             journal.recordViolation("nothing to judge: no command acknowledged, or no leader seen", List.of());
         }
         out.println(rounds + " rounds, " + watch.leaderChangeCount() + " leader changes, "
-                + watch.leadershipClaimCount() + " answers of leaders");
+                + watch.leadershipClaimCount() + " answers of leaders, longest wait for progress "
+                + longestWaitForProgress.toMillis() + " ms");
         journal.requestCounts().forEach((what, count) -> out.println("  " + what + ": " + count));
         journal.suiteErrors().forEach(out::println);
         journal.violations().forEach(out::println);
@@ -126,42 +165,79 @@ public final class FaultSuite implements AutoCloseable {
         return journal.violations().size();
     }
 
-    private boolean shouldContinue(long end) {
-        return System.nanoTime() < end && journal.violations().isEmpty();
+    private boolean shouldContinue(Iterator<FaultRound> plan) {
+        return journal.violations().isEmpty() && plan.hasNext();
     }
 
-    private void runRound(FaultPlan.FaultRound round) {
+    private void runRound(FaultRound round, Duration progressLimit) {
         rounds++;
-        List<String> done = new ArrayList<>();
+        // Releases up to 1.10 stop answering during a shortage, and one such member limits the lease of every leader.
+        boolean mustEndureRound = !hasMixedVersions || !round.hasShortage();
+        List<String> events = new ArrayList<>(round.conditions().describeShortages());
+        injector.applyConditions(round.conditions());
         for (FaultPlan.PlannedFault fault : round.faults()) {
-            journal.runAndRecordErrors(fault.kind().toString(), () -> done.add(injector.injectFault(fault)));
-            journal.appendLine("# at " + System.nanoTime() / 1e6 + " ms: " + String.join(" + ", done));
-            LockSupport.parkNanos(fault.time().toNanos());
+            reportCrashedNodes();
+            journal.runAndRecordErrors(fault.kind().toString(), () -> events.add(injector.injectFault(fault)));
+            logEvent(String.join(" + ", events));
+            long plannedEnd = System.nanoTime() + fault.time().toNanos();
+            if (mustEndureRound && round.awaitsProgress()) {
+                demandProgress("during " + String.join(" + ", events), round, progressLimit);
+            }
+            LockSupport.parkNanos(plannedEnd - System.nanoTime());
         }
         reportCrashedNodes();
-        journal.appendLine("# at " + System.nanoTime() / 1e6 + " ms: heal");
+        logEvent("heal");
         long healed = System.nanoTime();
         injector.repairAllFaults();
+        if (!mustEndureRound) {
+            injector.applyConditions(Conditions.NORMAL);
+        }
         try {
-            var _ = group.awaitLeader();
             group.awaitAllNodesReady();
+            demandProgress("after the repair of " + String.join(" + ", events), round, progressLimit);
         } catch (AssertionError e) {
             journal.recordViolation("no recovery after all is healed: " + e.getMessage(), List.of(group.logTails()));
         }
-        reportCrashedNodes();
+        injector.applyConditions(Conditions.NORMAL);
         long recovered = System.nanoTime();
         LockSupport.parkNanos(round.pauseAfterRepair().toNanos());
+        reportCrashedNodes();
         verifySafetyInvariants();
         out.printf(
                 Locale.ROOT,
-                "round %3d  %-40s all well %5d ms after healing, %d leader changes, %d commands acknowledged, %d"
+                "round %3d  %-70s all well %5d ms after healing, %d leader changes, %d commands acknowledged, %d"
                         + " violations%n",
                 rounds,
-                String.join(" + ", done),
+                String.join(" + ", events),
                 (recovered - healed) / 1_000_000,
                 watch.leaderChangeCount(),
                 journal.acknowledgedCommandCount(),
                 journal.violations().size());
+    }
+
+    /** Appends an event to the request log, with the time of day for comparison with the nodes' logs. */
+    private void logEvent(String event) {
+        journal.appendLine("# at " + System.nanoTime() / 1e6 + " ms, " + Instant.now() + ": " + event);
+    }
+
+    /** Records a violation if a majority of the nodes can reach each other, but does not answer within the limit. */
+    private void demandProgress(String situation, FaultRound round, Duration limit) {
+        List<FrenoNodeProcess> nodes = injector.nodesWithMajority();
+        if (nodes.isEmpty()) {
+            return;
+        }
+        ProgressProbe probe = new ProgressProbe(round.hasDatabaseFault());
+        long start = System.nanoTime();
+        if (!probe.awaitProgress(nodes, limit)) {
+            journal.recordViolation(
+                    "no progress: a majority did not answer within " + limit.toSeconds() + " s " + situation,
+                    probe.lastFailedRequests());
+        }
+        Duration wait = Duration.ofNanos(System.nanoTime() - start);
+        logEvent("waited " + wait.toMillis() + " ms for progress " + situation);
+        if (wait.compareTo(longestWaitForProgress) > 0) {
+            longestWaitForProgress = wait;
+        }
     }
 
     /** Records a violation for each node that has exited by itself, because no injected fault justifies a crash. */

@@ -26,6 +26,7 @@ final class LeaderMonitor implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofPlatform().daemon().name("leader-watch").factory());
+    private final RequestPace pace;
     private List<LeadershipClaim> claims = new ArrayList<>();
     private volatile boolean running = true;
     private volatile int last;
@@ -46,7 +47,8 @@ final class LeaderMonitor implements AutoCloseable {
     }
 
     /** Starts one polling thread for each node of the group. */
-    LeaderMonitor(FrenoNodeGroup group) {
+    LeaderMonitor(FrenoNodeGroup group, RequestPace pace) {
+        this.pace = pace;
         group.nodes().forEach(node -> threads.execute(() -> pollNode(node)));
     }
 
@@ -59,7 +61,7 @@ final class LeaderMonitor implements AutoCloseable {
                     recordLeadershipClaim(
                             new LeadershipClaim(node.nodeNumber(), answer.sentNanos(), answer.endNanos()));
                 }
-                next = Math.max(next + INTERVAL_NANOS, System.nanoTime());
+                next = Math.max(next + pace.pauseNanos(INTERVAL_NANOS), System.nanoTime());
                 LockSupport.parkNanos(next - System.nanoTime());
             }
         }

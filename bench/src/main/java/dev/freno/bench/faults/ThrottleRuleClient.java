@@ -34,11 +34,17 @@ final class ThrottleRuleClient implements AutoCloseable {
      * @param number a number that is unique among the run's clients, so that they share no app or host names
      * @param seed the random seed of the run
      */
-    ThrottleRuleClient(int number, long seed, FrenoNodeGroup group, LeaderMonitor watch, RequestJournal journal) {
+    ThrottleRuleClient(
+            int number,
+            long seed,
+            FrenoNodeGroup group,
+            LeaderMonitor watch,
+            RequestPace pace,
+            RequestJournal journal) {
         this.name = "c" + number;
         this.journal = journal;
-        this.caller = new RandomNodeSender(group, watch, new Random(31 * seed + number));
-        this.concurrentChecker = new RandomNodeSender(group, watch, new Random(37 * seed + number));
+        this.caller = new RandomNodeSender(group, watch, pace, new Random(31 * seed + number));
+        this.concurrentChecker = new RandomNodeSender(group, watch, pace, new Random(37 * seed + number));
         this.thread = Thread.startVirtualThread(this::run);
     }
 
@@ -52,13 +58,15 @@ final class ThrottleRuleClient implements AutoCloseable {
 
         private final List<SimpleHttpClient> clients;
         private final LeaderMonitor watch;
+        private final RequestPace pace;
         private final Random random;
 
-        RandomNodeSender(FrenoNodeGroup group, LeaderMonitor watch, Random random) {
+        RandomNodeSender(FrenoNodeGroup group, LeaderMonitor watch, RequestPace pace, Random random) {
             this.clients = group.nodes().stream()
                     .map(node -> new SimpleHttpClient(node.httpAddress(), LIMIT))
                     .toList();
             this.watch = watch;
+            this.pace = pace;
             this.random = random;
         }
 
@@ -74,7 +82,7 @@ final class ThrottleRuleClient implements AutoCloseable {
                 client.close();
             }
             RecordedRequest call = RecordedRequest.of(node, subject, action, client.get(action.urlPath(subject)));
-            LockSupport.parkNanos(random.nextInt(1, MAX_PAUSE_MILLIS) * 1_000_000L);
+            LockSupport.parkNanos(pace.pauseNanos(random.nextInt(1, MAX_PAUSE_MILLIS) * 1_000_000L));
             return call;
         }
     }

@@ -28,6 +28,26 @@ class FaultPlanTest {
     }
 
     @Test
+    void shortagesOccurAloneAndInEveryCombinationBeforeOneRepeats() {
+        Stream<List<Boolean>> combinations = plans(7, 100).stream()
+                .map(FaultPlan.FaultRound::conditions)
+                .filter(conditions -> !conditions.isNormal())
+                .limit(7)
+                .map(conditions -> List.of(
+                        conditions.fsyncDelay().isPositive(),
+                        conditions.roundTrip().isPositive(),
+                        conditions.cpuPercent() > 0));
+        assertThat(combinations).hasSize(7).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void someRoundsHaveNormalConditionsAndSomeAreRepairedWithoutWaitingForProgress() {
+        assertThat(plans(7, 40))
+                .anyMatch(plan -> plan.conditions().isNormal() && plan.awaitsProgress())
+                .anyMatch(plan -> !plan.awaitsProgress());
+    }
+
+    @Test
     void someFaultPlansHaveOverlappingFaults() {
         assertThat(plans(7, 40)).anyMatch(plan -> plan.faults().size() == 2);
     }

@@ -18,10 +18,10 @@ import java.util.function.BooleanSupplier;
 final class GroupEventNotifier {
     /**
      * How long an elected raft leader may be without a valid lease before the listener is notified that it lost
-     * leadership. A short gap is harmless: while this node remains the elected leader, no other node can have acted as
-     * leader.
+     * leadership. No check gets 200 during the gap. But the notification makes all stores start again, which would
+     * deepen a shortage of CPU that has caused the gap.
      */
-    private static final Duration LEASE_GAP_TOLERANCE = Duration.ofSeconds(1);
+    private static final Duration LEASE_GAP_TOLERANCE = Duration.ofSeconds(5);
 
     /** The minimum time between two consecutive notifications that the same raft member is unreachable. */
     private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);

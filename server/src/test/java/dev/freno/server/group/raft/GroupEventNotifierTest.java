@@ -37,6 +37,21 @@ final class GroupEventNotifierTest {
         news.notifyChanges(new Moment(seconds * 1_000_000_000, 0));
     }
 
+    /** Regression: a gap of a second made all stores start again, which took the CPU that the lease needed. */
+    @Test
+    void shortGapInTheLeaseIsNotReported() {
+        isLeading = true;
+        look(0);
+        look(1);
+        isLeading = false;
+        look(2);
+        look(4);
+        isLeading = true;
+        look(5);
+
+        assertThat(heard).containsExactly("leads", "b is silent");
+    }
+
     /** Regression: no webhook reported a dead node if the leader had lost and regained leadership within a minute. */
     @Test
     void unreachableMemberIsReportedAgainAfterLeadershipIsRegained() {

@@ -12,10 +12,6 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Holds all counters and health records that a node keeps about itself. Thread-safe. */
 public final class NodeCounters implements AutoCloseable {
-    /**
-     * How often to sample whether the group has a leader. A failover may be over before the metrics are next scraped.
-     */
-    static final Duration LEADER_TICK = Duration.ofMillis(100);
 
     /** The result of reading the configuration again. */
     public enum ReloadResult {
@@ -58,8 +54,11 @@ public final class NodeCounters implements AutoCloseable {
     /** Starts the periodic tasks: health checks, sampling and eviction of idle apps. Call this method once. */
     public void start(EventPublisher events) {
         worker.runPeriodicallyAfterDelay(StoreHealthMonitor.INTERVAL, () -> health.checkAllStores(moments.now()));
-        worker.runPeriodicallyAfterDelay(LEADER_TICK, () -> accumulateTimeWithoutLeader(moments.now()));
-        worker.runPeriodicallyAfterDelay(WaitMeter.INTERVAL, () -> waits.takeSample(moments.now()));
+        worker.runPeriodicallyAfterDelay(WaitMeter.INTERVAL, () -> {
+            // The leader is sampled this often because a failover may be over before the metrics are next scraped.
+            accumulateTimeWithoutLeader(moments.now());
+            waits.takeSample(moments.now());
+        });
         worker.runPeriodicallyAfterDelay(PrimaryMonitor.INTERVAL, () -> primaries.takeSample(events, moments.now()));
         worker.runPeriodicallyAfterDelay(
                 CheckCounters.EVICTION_INTERVAL,

@@ -45,7 +45,7 @@ public final class LeaderForwarder {
     static final Duration LEADER_SEARCH_TIMEOUT_FOR_HEAD = Duration.ofMillis(950);
 
     /** How often a node looks up the current leader, even while it has no request to forward. */
-    private static final Duration LEADER_POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration LEADER_POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** The total size of all responses from the leader that may be buffered at once, in bytes. */
     private static final int MAX_BODIES = 32 << 20;

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 
 /**
  * freno's replacement for the Ratis class of this name, through which Ratis writes {@code raft-meta} (the term and the
@@ -16,13 +15,24 @@ import java.util.function.Consumer;
  * collects the content in memory, and replaces the file only when all of the content is on disk.
  *
  * <p>Ratis has no extension point for these writes. The replacement works because freno's jar precedes its dependencies
- * on the class path. In the opposite order a node fails to start, because the original lacks {@link #watchFailures}.
+ * on the class path. In the opposite order a node fails to start, because the original lacks {@link #watch}.
  */
 public final class AtomicFileOutputStream extends ByteArrayOutputStream {
-    private static final Map<Path, Consumer<IOException>> FAILURE_LISTENERS = new ConcurrentHashMap<>();
+    private static final Map<Path, WriteListener> LISTENERS = new ConcurrentHashMap<>();
+    private static final WriteListener NO_LISTENER = new WriteListener() {};
 
     private final File target;
     private boolean isClosed;
+
+    /** Observes the writes of one file, on the writing thread. */
+    public interface WriteListener {
+        default void beforeWrite() {}
+
+        default void afterWrite() {}
+
+        /** Called before Ratis gets the exception. */
+        default void onFailure(IOException failure) {}
+    }
 
     public AtomicFileOutputStream(File target) {
         this.target = target.getAbsoluteFile();
@@ -34,14 +44,14 @@ public final class AtomicFileOutputStream extends ByteArrayOutputStream {
     }
 
     /**
-     * Reports each failed write of a file to a listener, on the writing thread and before Ratis gets the exception.
+     * Reports each write of a file to a listener.
      *
      * @param file an absolute path
      * @return the action that removes the listener
      */
-    public static Runnable watchFailures(Path file, Consumer<IOException> listener) {
-        FAILURE_LISTENERS.put(file, listener);
-        return () -> FAILURE_LISTENERS.remove(file, listener);
+    public static Runnable watch(Path file, WriteListener listener) {
+        LISTENERS.put(file, listener);
+        return () -> LISTENERS.remove(file, listener);
     }
 
     @Override
@@ -50,11 +60,15 @@ public final class AtomicFileOutputStream extends ByteArrayOutputStream {
             return;
         }
         isClosed = true;
+        WriteListener listener = LISTENERS.getOrDefault(target.toPath(), NO_LISTENER);
+        listener.beforeWrite();
         try {
             RaftDataDirectory.writeAtomically(target.getParentFile().toPath(), target.getName(), toByteArray());
         } catch (IOException e) {
-            FAILURE_LISTENERS.getOrDefault(target.toPath(), _ -> {}).accept(e);
+            listener.onFailure(e);
             throw e;
+        } finally {
+            listener.afterWrite();
         }
     }
 }

@@ -20,6 +20,7 @@ import dev.freno.server.group.raft.members.ForcedLeadershipMonitor;
 import dev.freno.server.group.raft.members.MemberInfoCache;
 import dev.freno.server.group.raft.members.RaftNodeStarter;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import dev.freno.server.group.raft.ratis.ElectionTimer;
 import dev.freno.server.group.raft.ratis.PeerReconnector;
 import dev.freno.server.group.raft.ratis.RaftNode;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.protocol.Message;
@@ -78,7 +80,9 @@ public final class RaftGroup implements Group {
     /** Runs listener callbacks and delivers command results. */
     private final BackgroundWorker events;
 
-    private final RaftPeerClient peerClient;
+    /** Has a short timeout, for callers that must not wait long for a frozen node. */
+    private final RaftPeerClient quickPeerClient;
+
     private final HandoverTracker handover;
     private final RaftNode node;
     private final RaftNodeStarter entry;
@@ -91,6 +95,7 @@ public final class RaftGroup implements Group {
     private final RuleExpiry ruleExpiry;
     private final HungDiskDetector hungDisk;
     private final PeerReconnector reconnector;
+    private final ElectionTimer electionTimer;
 
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable String fatalError;
@@ -111,7 +116,8 @@ public final class RaftGroup implements Group {
         members = ConfiguredMembers.of(settings);
         announcement = new LeadershipLogEntry.LeaderAnnouncement(members.ownName(), http);
         Parameters parameters = RatisSettings.tlsParameters(settings);
-        peerClient = new RaftPeerClient(members, parameters);
+        quickPeerClient = new RaftPeerClient(members, parameters);
+        RaftPeerClient peerClient = RaftPeerClient.withLongTimeout(members, parameters);
         // Opening the data directory locks it. Keep this the last step of the constructor that can fail, or the lock
         // would never be released.
         directory = RaftDataDirectory.open(settings.dataDir());
@@ -121,7 +127,7 @@ public final class RaftGroup implements Group {
         handover = new HandoverTracker(moments);
         node = new RaftNode(members, parameters, tuning, handover::isHandingOver, moments);
         entry = new RaftNodeStarter(members, directory, peerClient, node, moments);
-        forced = new ForcedLeadershipMonitor(settings.forceLeadership(), members, node, peerClient, moments);
+        forced = new ForcedLeadershipMonitor(settings.forceLeadership(), members, node, quickPeerClient, moments);
         leadership = new RaftLeadership(
                 members,
                 forced,
@@ -144,7 +150,9 @@ public final class RaftGroup implements Group {
                 leadership.quorumTracker()::isMajorityAheadOfLeader,
                 leadership::resignInBackground,
                 moments);
-        reconnector = new PeerReconnector(members.self(), node, leadership.quorumTracker());
+        reconnector =
+                new PeerReconnector(members.self(), node, leadership.quorumTracker(), peerClient, tuning, moments);
+        electionTimer = new ElectionTimer(members.self(), node, tuning);
         announceFromNanos = moments.now().nanos();
     }
 
@@ -207,19 +215,21 @@ public final class RaftGroup implements Group {
                 reportFatalError(fatalError);
             }
         }
-        scheduler.runPeriodically(tuning::tick, this::runPeriodicTasks);
+        scheduler.runPeriodically(leadership::renewalInterval, this::runPeriodicTasks);
+        scheduler.runPeriodically(electionTimer::nextDelay, electionTimer::startElectionIfDue);
         scheduler.runPeriodically(tuning::dropExpiredEvery, ruleExpiry::expireRules);
         scheduler.runPeriodically(tuning::heartbeatEvery, this::appendNoOpEntry);
         scheduler.runPeriodically(() -> GroupWarnings.REFRESH_INTERVAL, warnings::refreshInBackground);
-        scheduler.runPeriodically(() -> PeerReconnector.INTERVAL, reconnector::reconnectUnresponsiveMembers);
+        scheduler.runPeriodically(() -> PeerReconnector.INTERVAL, reconnector::checkConnections);
         scheduler.runPeriodically(() -> ForcedLeadershipMonitor.INTERVAL, forced::pollInBackground);
         scheduler.runPeriodically(
-                () -> node.leaderName() == null ? tuning.tick() : ASK_MEMBERS_EVERY, knownMembers::pollMembers);
+                () -> node.leaderName() == null ? tuning.renewalInterval() : ASK_MEMBERS_EVERY,
+                knownMembers::pollMembers);
         scheduler.executeAfter(
                 tuning.snapshotEvery(), () -> scheduler.runPeriodically(tuning::snapshotEvery, this::takeSnapshot));
     }
 
-    /** Renews the lease, announces this node if it is the leader, and notifies the listener. Runs every 50 ms. */
+    /** Renews the lease, announces this node if it is the leader, and notifies the listener. */
     private void runPeriodicTasks() {
         if (!started) {
             // The node of a single-node raft group can win its election before its startup has finished.
@@ -364,7 +374,7 @@ public final class RaftGroup implements Group {
 
     @Override
     public RaftGroupReport queryNodeStates() {
-        RaftGroupReport report = peerClient.queryNodeStates(members.all());
+        RaftGroupReport report = quickPeerClient.queryNodeStates(members.all());
         Map<InstanceKey, PeerInfo> about = new HashMap<>(knownMembers.peerInfo());
         about.put(members.self(), PeerInfo.ofLocalNode(forced.isActive()));
         return new RaftGroupReport(members.all(), report.nodes(), status().leaderHttp(), about);
@@ -399,14 +409,21 @@ public final class RaftGroup implements Group {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        boolean isOrderlyStop = leadership.hasResignedPermanently() && fatalError == null;
         leadership.resignPermanently();
         scheduler.close(Duration.ZERO);
         proposals.abandonPendingCommands("this node is stopping");
         entry.close();
+        knownMembers.close();
         node.close();
         sender.close(Duration.ZERO);
         notifyLeadershipChange();
         events.close(CLOSE);
+        if (isOrderlyStop && !members.isSingleNode()) {
+            // Keep the data directory locked until the promise has ended: after a rollback, the next process would not
+            // know of it.
+            LockSupport.parkNanos(node.remainingPromise().toNanos());
+        }
         directory.close();
     }
 }

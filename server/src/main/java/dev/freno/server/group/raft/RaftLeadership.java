@@ -28,19 +28,21 @@ import org.slf4j.LoggerFactory;
  * Tracks whether this node is the raft leader, and transfers leadership between nodes. When a leader dies:
  *
  * <ol>
- *   <li>The followers receive no heartbeat for 250 to 500 ms, and one starts an election. A majority votes only for a
- *       node whose log has all committed entries, so every acknowledged throttle survives. Ratis does this.
+ *   <li>The followers receive no heartbeat for a second, their promises to the old leader end, and one starts an
+ *       election ({@code ElectionTimer}). A majority votes only for a node whose log has all committed entries, so
+ *       every acknowledged throttle survives. Ratis does this.
  *   <li>{@link #recordElection}: the winner records the time, and Ratis applies the rest of its log to the rules.
  *   <li>{@link #onLeaderReady}: the winner does not act as leader yet. The old leader may be alive but frozen or
  *       partitioned, so its lease must expire first.
- *   <li>{@link #renewLease} sends heartbeats every 50 ms, and {@link #onMajorityConfirmed} extends the lease when a majority has
- *       replied. From the first such majority on, this node acts as leader.
+ *   <li>{@link #renewLease} sends heartbeats every 200 ms, and {@link #onMajorityConfirmed} extends the lease when
+ *       a majority has replied. From the first such majority on, this node acts as leader.
  *   <li>The stores are notified and probe all hosts again. Their {@code OnDemandProbing} make checks wait for the
  *       results.
  * </ol>
  *
- * <p>A leader that stops gracefully writes a {@code LeaseRelease} entry to the log, so that its successor need not
- * wait. That entry also makes the followers hold their checks for the successor ({@link HandoverTracker}).
+ * <p>A leader that stops gracefully releases its followers from their promises, and writes a {@code LeaseRelease} entry
+ * to the log, so that its successor need not wait. That entry also makes the followers hold their checks for the
+ * successor ({@link HandoverTracker}).
  *
  * <p>Thread-safe. Ratis calls this class on its own threads and under its locks, so only {@link #handOverBeforeStop} blocks.
  */
@@ -52,7 +54,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
     private static final Duration SINGLE_NODE_LEASE = Duration.ofSeconds(3);
 
     private static final Duration RECENT_REPLY_WINDOW = Duration.ofSeconds(1);
-    private static final Duration NOTE_LIMIT = Duration.ofMillis(500);
+    private static final Duration NOTE_LIMIT = Duration.ofSeconds(1);
     private static final long POLL_NANOS = 2_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftLeadership.class);
@@ -131,6 +133,9 @@ final class RaftLeadership implements QuorumTracker.Listener {
     /** Records the time at which this node won a raft election. */
     void recordElection() {
         electedNanos = moments.now().nanos();
+        if (!lease.hasEndedPermanently()) {
+            quorum.askForPromises();
+        }
     }
 
     /**
@@ -166,29 +171,33 @@ final class RaftLeadership implements QuorumTracker.Listener {
         return node.isLeaderReady() && lease.acceptsRenewals();
     }
 
-    /** Requests a lease renewal from the followers. A single-node group renews its lease directly. */
+    /** Returns the time until {@link #renewLease} should run again. */
+    Duration renewalInterval() {
+        boolean isGrowing = quorum.hasFollowers() && node.isOnlyMember();
+        return isGrowing ? tuning.tick() : tuning.renewalInterval(quorum.shortestPromise(tuning.electionTimeout()));
+    }
+
+    /**
+     * Sends heartbeats to the followers, whose replies renew the lease. A single-node group renews its lease directly.
+     * The heartbeats also go out without a lease, because those of Ratis are too rare for followers of older versions.
+     */
     void renewLease(Moment now) {
         // Read the lease's epoch counter first. If another thread then shortens the lease, the counter changes and this
         // renewal is ignored.
         int epoch = lease.epoch();
-        boolean sole = node.isOnlyMember();
-        if (!isElectedLeader()) {
-            return;
-        }
-        if (sole) {
+        quorum.requestLeaseRenewal(now.nanos());
+        if (isElectedLeader() && node.isOnlyMember()) {
             // A new node that is already receiving log entries may become a voter at any time. Once there is such a
             // node, use the short lease of a multi-node group.
             Duration leaseDuration = quorum.hasFollowers() ? QuorumTracker.LEASE : SINGLE_NODE_LEASE;
             lease.extendUntil(epoch, now.nanos() + leaseDuration.toNanos());
-        } else {
-            quorum.requestLeaseRenewal(now.nanos());
         }
     }
 
     @Override
-    public void onMajorityConfirmed(long sinceNanos) {
+    public void onMajorityConfirmed(long untilNanos) {
         boolean led = hasValidLease();
-        lease.extendUntil(lease.epoch(), sinceNanos + QuorumTracker.LEASE.toNanos());
+        lease.extendUntil(lease.epoch(), untilNanos);
         if (!led && hasValidLease()) {
             onLeaseValid.run();
         }
@@ -197,6 +206,11 @@ final class RaftLeadership implements QuorumTracker.Listener {
     /** Shortens the long lease of a single-node group, because the new follower may become a voter. */
     @Override
     public void onFollowerJoined() {
+        onMembersChanged();
+    }
+
+    /** Shortens the lease, which may rest on the promises of nodes that are no longer a majority. */
+    void onMembersChanged() {
         lease.shortenTo(moments.now().nanos() + QuorumTracker.LEASE.toNanos());
         scheduleRenewal.accept(Duration.ZERO);
     }
@@ -206,9 +220,9 @@ final class RaftLeadership implements QuorumTracker.Listener {
         handover.endHandover();
     }
 
-    /** Ends the lease when Ratis reports that this node is no longer the leader. */
+    /** Ends the lease when Ratis reports that this node is no longer the leader, which it does before this node votes. */
     void onLeadershipLost() {
-        lease.end();
+        quorum.releasePromises(lease::end);
         scheduleRenewal.accept(Duration.ZERO);
     }
 
@@ -222,7 +236,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
             return;
         }
         node.withdrawFromElections();
-        lease.endPermanently();
+        quorum.releasePromises(lease::endPermanently);
         scheduleRenewal.accept(Duration.ZERO);
         List<RaftPeerId> successors = quorum.responsiveFollowers(RECENT_REPLY_WINDOW);
         if (node.isLeaderReady() && !successors.isEmpty()) {
@@ -265,6 +279,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         if (!lease.suspend()) {
             return;
         }
+        quorum.releasePromises(this::expireLease);
         scheduleRenewal.accept(Duration.ZERO);
         if (handOverTo(successors)) {
             LOG.info("{} gave leadership to {}, as was asked for", members.ownName(), node.leaderName());
@@ -275,6 +290,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         while (node.isLeaderReady() && !Thread.currentThread().isInterrupted()) {
             if (commitLeadershipLogEntry(announcement)) {
                 LOG.warn("none of {} took over leadership; {} remains the leader", successors, members.ownName());
+                quorum.askForPromises();
                 lease.resume();
                 return;
             }
@@ -287,25 +303,37 @@ final class RaftLeadership implements QuorumTracker.Listener {
      * not released in the raft log, so the successor waits until it has expired.
      */
     void resignInBackground() {
-        RaftPeerClient.THREADS
-                .newThread(() -> {
-                    for (RaftPeerId successor : quorum.responsiveFollowers(RECENT_REPLY_WINDOW)) {
-                        if (isElectedLeader()) {
-                            var _ = awaitSuccessfulReply(
-                                    () -> node.transferLeadership(successor, tuning.transferTimeout()),
-                                    tuning.transferTimeout().plusMillis(50));
-                        }
-                    }
-                })
-                .start();
+        RaftPeerClient.THREADS.newThread(this::resign).start();
+    }
+
+    private void resign() {
+        quorum.releasePromises(this::expireLease);
+        scheduleRenewal.accept(Duration.ZERO);
+        // No log entry can confirm that the followers have been released, so let their promises run out.
+        LockSupport.parkNanos(tuning.electionTimeout().toNanos());
+        Duration limit = tuning.transferTimeout(NOTE_LIMIT);
+        for (RaftPeerId successor : quorum.responsiveFollowers(RECENT_REPLY_WINDOW)) {
+            if (isElectedLeader()) {
+                var _ = awaitSuccessfulReply(() -> node.transferLeadership(successor, limit), limit.plusMillis(50));
+            }
+        }
+        if (isElectedLeader()) {
+            quorum.askForPromises();
+        }
+    }
+
+    private void expireLease() {
+        lease.shortenTo(LeaderLease.DISTANT_PAST);
     }
 
     /** Transfers leadership, and returns whether another node is now the leader. The lease must already have ended. */
     private boolean handOverTo(List<RaftPeerId> successors) {
-        long deadline = moments.now().nanos() + tuning.handOverTimeout().toNanos();
+        long begunNanos = moments.now().nanos();
         handover.beginHandover(members.ownName());
         // Record in the raft log that the lease is released, so that the next leader need not wait for it to expire.
         boolean isReleaseCommitted = commitLeadershipLogEntry(new LeadershipLogEntry.LeaseRelease(members.ownName()));
+        Duration commitTime = Duration.ofNanos(moments.now().nanos() - begunNanos);
+        long deadline = begunNanos + tuning.handOverTimeout(commitTime).toNanos();
         LOG.debug(
                 "{} to be succeeded by one of {}, release in the log: {}",
                 members.ownName(),
@@ -318,8 +346,8 @@ final class RaftLeadership implements QuorumTracker.Listener {
             if (isAnotherNodeLeader() || left <= 0 || !node.isLeaderReady()) {
                 break;
             }
-            Duration limit = Duration.ofNanos(
-                    Math.clamp(left, 1_000_000, tuning.transferTimeout().toNanos()));
+            Duration limit = Duration.ofNanos(Math.clamp(
+                    left, 1_000_000, tuning.transferTimeout(commitTime).toNanos()));
             if (!awaitSuccessfulReply(() -> node.transferLeadership(successor, limit), limit.plusMillis(50))) {
                 LOG.info("{} did not take over leadership from {} in time", successor, members.ownName());
             }

@@ -399,6 +399,7 @@ public class RulesStateMachine extends BaseStateMachine {
                     .collect(Collectors.toUnmodifiableSet());
             if (!before.isEmpty() && !before.equals(members)) {
                 Set<String> now = members;
+                leadership.onMembersChanged();
                 events.execute(() -> listener.membersChanged(before, now));
             }
         }

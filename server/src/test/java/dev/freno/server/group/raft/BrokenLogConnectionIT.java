@@ -5,7 +5,6 @@ import static dev.freno.server.group.raft.RatisInternals.callMethod;
 import static dev.freno.server.group.raft.RatisInternals.currentTermOf;
 import static dev.freno.server.group.raft.RatisInternals.leaderStateOf;
 import static dev.freno.server.group.raft.RatisInternals.readField;
-import static dev.freno.server.group.raft.RatisInternals.serverOf;
 import static dev.freno.server.group.raft.RatisInternals.writeField;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,25 +16,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests a follower that answers heartbeats but gets no log entries. A leader has two connections to each follower, one
- * for heartbeats and one for entries, and either can fail alone. The Ratis hook that this uses is global to the JVM.
- */
+/** Tests a follower that runs, but gets no log entries from its leader. The Ratis hook that this uses is global to the JVM. */
 @Tag("slow")
 final class BrokenLogConnectionIT {
     @TempDir
     private Path directory;
 
-    /** Regression: the leader kept the broken connection, because the follower's heartbeat replies still arrived. */
     @Test
     void followerGetsANewRuleAfterItsConnectionForEntriesBreaks() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
@@ -50,7 +43,7 @@ final class BrokenLogConnectionIT {
         }
     }
 
-    /** While entries are in flight, heartbeats name no previous entry, so the follower never rejects a heartbeat. */
+    /** The connection still answers pings, but its stream of entries and heartbeats is dead. */
     @Test
     void followerCatchesUpIfEntriesAreLostWithoutAnErrorWhileRulesKeepChanging() throws Exception {
         try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
@@ -95,9 +88,7 @@ final class BrokenLogConnectionIT {
 
     private static void breakConnectionForEntries(RaftGroup leader, String follower) {
         try {
-            GrpcServicesImpl transport = (GrpcServicesImpl) serverOf(leader).getServerRpc();
-            Object connections = transport.getProxies().getProxy(RaftPeerId.valueOf(follower));
-            ((ManagedChannel) readField(connections, "channel")).shutdownNow();
+            RatisInternals.connectionOf(leader, follower).shutdownNow();
         } catch (ReflectiveOperationException | IOException e) {
             throw new IllegalStateException(e);
         }

@@ -7,13 +7,20 @@ import dev.freno.core.rules.Rules;
 import dev.freno.server.group.raft.disk.RulesSnapshot;
 import dev.freno.server.group.raft.disk.SnapshotStore;
 import dev.freno.server.group.raft.disk.TestLogSegments;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,32 +87,49 @@ final class DeposedFirstLeaderIT {
     /** Regression: the node committed its own entry 0, refused the leader's entry 0, and never got a rule. */
     @Test
     void nodeCatchesUpIfHeartbeatsOvertakeTheLeadersEntries() throws Exception {
-        // The second heartbeat proves that the node has handled the first.
-        CountDownLatch heartbeats = new CountDownLatch(2);
-        CodeInjectionForTesting.put(ON_APPEND, (receiver, _, arguments) -> {
-            if (receiver.toString().equals(nodes.raftAddressOf(DEPOSED))) {
-                holdEntriesUntil(heartbeats, (AppendEntriesRequestProto) arguments[1]);
-            }
-            return true;
-        });
-
+        CodeInjectionForTesting.put(
+                ON_APPEND,
+                (receiver, _, arguments) -> !receiver.toString().equals(nodes.raftAddressOf(DEPOSED))
+                        || ((AppendEntriesRequestProto) arguments[1]).getEntriesCount() == 0
+                        || dropRequest());
         nodes.open(DEPOSED);
 
-        assertThat(heartbeats.await(1, TimeUnit.MINUTES)).isTrue();
+        eventually("the deposed node has handled a heartbeat", this::sendHeartbeatThatNamesNoEntry);
+        removeHooks();
+
         awaitRuleOnDeposedNode();
     }
 
-    /** Counts the heartbeats that name no previous entry, and blocks requests with entries until enough have come. */
-    private void holdEntriesUntil(CountDownLatch heartbeats, AppendEntriesRequestProto request) {
-        if (request.getEntriesCount() > 0) {
-            try {
-                var _ = heartbeats.await(1, TimeUnit.MINUTES);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        } else if (!request.hasPreviousLog() && nodes.open().contains(DEPOSED)) {
-            heartbeats.countDown();
-        }
+    /** Sends what a leader of 1.10 or earlier sends on its second connection, and returns whether the node accepted it. */
+    private boolean sendHeartbeatThatNamesNoEntry() throws Exception {
+        int leader = nodes.awaitLeader();
+        RaftGroup group = nodes.runningNode(leader);
+        CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
+        StreamObserver<AppendEntriesRequestProto> stream = RaftServerProtocolServiceGrpc.newStub(
+                        RatisInternals.connectionOf(group, nodes.raftAddressOf(DEPOSED)))
+                .appendEntries(new StreamObserver<>() {
+                    @Override
+                    public void onNext(AppendEntriesReplyProto answer) {
+                        reply.complete(answer);
+                    }
+
+                    @Override
+                    public void onError(Throwable error) {
+                        reply.completeExceptionally(error);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        stream.onNext(AppendEntriesRequestProto.newBuilder()
+                .setLeaderTerm(RatisInternals.currentTermOf(group))
+                .setLeaderCommit(1)
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(ConfiguredMembers.GROUP))
+                        .setRequestorId(ByteString.copyFromUtf8(nodes.raftAddressOf(leader)))
+                        .setReplyId(ByteString.copyFromUtf8(nodes.raftAddressOf(DEPOSED))))
+                .build());
+        return reply.get(1, TimeUnit.MINUTES).getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
     }
 
     /** A node of freno 1.3.0 or earlier that had committed its own entry 0 wrote such a snapshot when it stopped. */

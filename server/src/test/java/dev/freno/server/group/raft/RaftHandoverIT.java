@@ -78,7 +78,7 @@ final class RaftHandoverIT {
         assertThat(requestPreVote(successor, voter).hasServerReply()).isTrue();
     }
 
-    /** Sends a pre-vote, and repeats it if it exceeds Ratis' timeout of one second. */
+    /** Sends a pre-vote, and repeats it if it exceeds the request timeout. */
     private RequestVoteReplyProto requestPreVote(int candidate, int voter) throws Exception {
         RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
                 .setPreVote(true)

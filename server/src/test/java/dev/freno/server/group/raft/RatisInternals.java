@@ -4,7 +4,10 @@ import dev.freno.server.group.raft.ratis.ConfiguredMembers;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 
 /** Reaches into the Ratis server of a running node, for faults that a test cannot cause from outside. */
 final class RatisInternals {
@@ -23,8 +26,16 @@ final class RatisInternals {
         return callMethod(callMethod(division, "getRole"), "getLeaderStateNonNull");
     }
 
+    /** Returns the connection on which a node sends its votes and log entries to a member. */
+    static ManagedChannel connectionOf(RaftGroup group, String member)
+            throws ReflectiveOperationException, IOException {
+        GrpcServicesImpl transport = (GrpcServicesImpl) serverOf(group).getServerRpc();
+        return (ManagedChannel) readField(transport.getProxies().getProxy(RaftPeerId.valueOf(member)), "channel");
+    }
+
     static Object readField(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
+        Class<?> type = owner.getClass().isAnonymousClass() ? owner.getClass().getSuperclass() : owner.getClass();
+        Field field = type.getDeclaredField(name);
         field.setAccessible(true);
         return field.get(owner);
     }

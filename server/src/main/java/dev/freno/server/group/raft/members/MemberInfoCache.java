@@ -8,11 +8,13 @@ import dev.freno.server.group.PeerInfo;
 import dev.freno.server.group.RaftGroupReport;
 import dev.freno.server.group.raft.disk.RuleCommandCodec;
 import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import dev.freno.server.group.raft.ratis.PeerConnection;
 import dev.freno.server.group.raft.ratis.QuorumTracker;
 import dev.freno.server.group.raft.ratis.RaftNode;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,9 @@ public final class MemberInfoCache {
      */
     private static final int FULL_REFRESH_ROUNDS = 10;
 
+    /** How long after the loss of a leader the members are left alone, so as not to delay an election with little CPU. */
+    private static final Duration ELECTION_TIME = Duration.ofSeconds(15);
+
     private static final Logger LOG = LoggerFactory.getLogger(MemberInfoCache.class);
 
     private final ConfiguredMembers configured;
@@ -49,7 +54,12 @@ public final class MemberInfoCache {
     private final Map<InstanceKey, Integer> formats = new ConcurrentHashMap<>();
 
     private final Map<InstanceKey, PeerInfo> about = new ConcurrentHashMap<>();
+    /** The open connections that no query is using. */
+    private final Map<InstanceKey, PeerConnection> idleConnections = new ConcurrentHashMap<>();
+
     private final Set<InstanceKey> pendingQueries = ConcurrentHashMap.newKeySet();
+    private volatile long electionUntilNanos = Long.MIN_VALUE;
+    private volatile boolean isClosed;
     private int round;
 
     public MemberInfoCache(
@@ -74,11 +84,15 @@ public final class MemberInfoCache {
         if (node.leaderName() == null) {
             return;
         }
+        electionUntilNanos = moments.now().nanos() + ELECTION_TIME.toNanos();
         boolean all = ++round % FULL_REFRESH_ROUNDS == 0;
         Collection<InstanceKey> members = members();
         http.keySet().retainAll(members);
         formats.keySet().retainAll(members);
         about.keySet().retainAll(members);
+        idleConnections.keySet().stream()
+                .filter(member -> !members.contains(member))
+                .forEach(this::closeIdleConnection);
         for (InstanceKey member : members) {
             // Keep polling a member that runs an older freno, because it may be upgraded at any time.
             boolean isKnown = http.containsKey(member) && formats.getOrDefault(member, 0) >= RuleCommandCodec.VERSION;
@@ -89,23 +103,47 @@ public final class MemberInfoCache {
     }
 
     private void pollMembers(InstanceKey member) {
+        PeerConnection connection = idleConnections.remove(member);
         try {
-            InstanceKey httpAddress = peerClient.queryHttpAddress(member);
+            if (connection == null) {
+                connection = peerClient.connect(member);
+            }
+            InstanceKey httpAddress = connection.queryHttpAddress();
             if (httpAddress != null) {
                 http.put(member, httpAddress);
             }
-            int logFormat = peerClient.queryLogFormat(member);
+            int logFormat = connection.queryLogFormat();
             long askedMillis = moments.now().epochMillis();
-            String answer = peerClient.queryLocalState(member, RaftPeerClient.ABOUT);
+            String answer = connection.query(RaftPeerClient.ABOUT);
             about.put(
                     member,
                     PeerInfo.parseReply(answer, askedMillis, moments.now().epochMillis()));
             formats.put(member, logFormat);
+            idleConnections.put(member, connection);
+            if (isClosed) {
+                closeIdleConnection(member);
+            }
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             LOG.debug("{} does not say what it reads", member, e);
+            if (connection != null) {
+                connection.close();
+            }
         } finally {
             pendingQueries.remove(member);
         }
+    }
+
+    private void closeIdleConnection(InstanceKey member) {
+        PeerConnection connection = idleConnections.remove(member);
+        if (connection != null) {
+            connection.close();
+        }
+    }
+
+    /** Closes the connections to the other members. */
+    public void close() {
+        isClosed = true;
+        idleConnections.keySet().forEach(this::closeIdleConnection);
     }
 
     /**
@@ -149,8 +187,8 @@ public final class MemberInfoCache {
      * node otherwise only sees that there is no leader. Blocks while querying the other nodes.
      */
     public @Nullable Set<InstanceKey> findRaftGroupExcludingThisNode() {
-        RaftGroupReport.Leader leader =
-                node.leaderName() == null ? RaftJoinLoop.findConfirmedLeader(configured, peerClient) : null;
+        boolean isLeftOut = node.leaderName() == null && moments.now().nanos() > electionUntilNanos;
+        RaftGroupReport.Leader leader = isLeftOut ? RaftJoinLoop.findConfirmedLeader(configured, peerClient) : null;
         return leader == null
                         || !leader.state().settled()
                         || leader.state().members().contains(configured.self())

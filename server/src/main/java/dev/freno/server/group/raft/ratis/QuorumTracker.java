@@ -21,10 +21,11 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the latest time at which a majority still followed this leader, as the basis of the leader lease. A voter
- * that accepts a message in this node's term had not voted in a later term when the message was created, so any
- * successor is elected after that time. Each renewal request triggers heartbeats, and a reply counts for the latest
- * request that preceded its message.
+ * Determines until when no other node can act as leader, as the basis of the leader lease. A voter that accepts a
+ * message in this node's term had not voted in a later term when the message was created, and does not vote during the
+ * {@link VotePromise} that the message asks for. A successor needs the vote of one such voter, and then waits for
+ * {@link #NEW_LEADER_WAIT}. Each renewal request triggers heartbeats, and a reply counts for the latest request that
+ * preceded its message.
  *
  * <p>A Ratis read cannot serve as this proof: if nothing was committed since the previous read, version 3.3.0 answers
  * without contacting the followers.
@@ -32,13 +33,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class QuorumTracker {
-    /** The duration of the leader lease, counted from before the confirming heartbeats were sent. */
+    /**
+     * The duration of the leader lease without promises, counted from before the confirming heartbeats were sent. It
+     * cannot grow, because the released versions wait only this long.
+     */
     public static final Duration LEASE = Duration.ofMillis(250);
 
     /**
-     * How long a newly elected node waits before acting as leader: one lease, plus 10 % for clock drift. Its voters may
-     * have followed the previous leader until the election. The wait does not rely on followers withholding their
-     * votes, which Ratis does not do for a candidate with a higher term.
+     * How long a newly elected node waits before acting as leader: {@link #LEASE}, plus 10 % for clock drift. Its
+     * voters may have followed the previous leader until the election.
      */
     public static final Duration NEW_LEADER_WAIT = LEASE.plus(LEASE.dividedBy(10));
 
@@ -47,9 +50,16 @@ public final class QuorumTracker {
      */
     public static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(2);
 
+    /** The share of a promise that extends the lease. The rest allows for clock drift. */
+    private static final int PROMISE_PERCENT = 90;
+
+    /** A reply to an older renewal request is ignored. */
+    private static final Duration OLDEST_REQUEST = Duration.ofSeconds(5);
+
     private final Listener events;
     private final Map<RaftPeerId, Follower> followers = new HashMap<>();
-    private long lastRenewalRequestNanos = LeaderLease.DISTANT_PAST;
+    /** See {@link PromiseFields}. */
+    private volatile long promiseNumber = 1;
 
     /**
      * Receives new followers and lease confirmations. Called on Ratis threads under Ratis locks, so it must not block.
@@ -60,9 +70,9 @@ public final class QuorumTracker {
 
         /**
          * Called when a majority of the raft members has confirmed this leader. The confirmation proves that no other
-         * leader had been elected by {@code sinceNanos}.
+         * node acts as leader before {@code untilNanos}.
          */
-        void onMajorityConfirmed(long sinceNanos);
+        void onMajorityConfirmed(long untilNanos);
     }
 
     /**
@@ -70,16 +80,15 @@ public final class QuorumTracker {
      *
      * @param sinceAnswer the time since the follower's last reply
      * @param entriesBehind the number of committed entries that the follower lacks; null until it reports its position
-     * @param missingIndex the index of the first log entry that the follower has not received; null if it has them all
      */
     public record FollowerProgress(
-            Duration sinceAnswer,
-            @Nullable Long entriesBehind,
-            @Nullable Long missingIndex) {
+            Duration sinceAnswer, @Nullable Long entriesBehind) {
         public boolean isReachable() {
             return sinceAnswer.compareTo(UNREACHABLE_AFTER) <= 0;
         }
     }
+
+    private record RenewalRequest(long nanos, boolean asksForPromise) {}
 
     /** The leader's record of one follower during one raft term. */
     private static final class Follower {
@@ -87,16 +96,16 @@ public final class QuorumTracker {
         private final long term;
 
         /**
-         * The times of recent lease renewal requests, keyed by the Ratis call id of the first message sent to this
+         * The recent lease renewal requests, keyed by the Ratis call id of the first message sent to this
          * follower after each request. A reply's call id thus shows which renewal it confirms.
          */
-        private final NavigableMap<Long, Long> renewalRequests = new TreeMap<>();
+        private final NavigableMap<Long, RenewalRequest> renewalRequests = new TreeMap<>();
 
-        private long confirmedNanos = LeaderLease.DISTANT_PAST;
+        private long confirmedUntilNanos = LeaderLease.DISTANT_PAST;
         private boolean reportedUnreachable;
 
-        /** The index of the log entry that the follower expects next, according to its latest reply. */
-        private long expectedIndex = Long.MAX_VALUE;
+        /** The length of the follower's promises according to its latest reply; null before the first reply. */
+        private @Nullable Duration promiseLength;
 
         Follower(LogAppender appender, long term) {
             this.appender = appender;
@@ -107,10 +116,13 @@ public final class QuorumTracker {
             FollowerInfo follower = appender.getFollower();
             RaftLog log = appender.getServer().getRaftLog();
             long matchIndex = follower.getMatchIndex();
+            // Ratis begins with a made-up reply that is one election timeout old.
+            long madeUpMillis =
+                    promiseLength == null ? appender.getServer().properties().maxRpcTimeoutMs() : 0;
             return new FollowerProgress(
-                    Duration.ofMillis(follower.getLastRpcResponseTime().elapsedTimeMs()),
-                    matchIndex < 0 ? null : Math.max(0, log.getLastCommittedIndex() - matchIndex),
-                    expectedIndex <= log.getFlushIndex() ? expectedIndex : null);
+                    Duration.ofMillis(
+                            Math.max(0, follower.getLastRpcResponseTime().elapsedTimeMs() - madeUpMillis)),
+                    matchIndex < 0 ? null : Math.max(0, log.getLastCommittedIndex() - matchIndex));
         }
     }
 
@@ -194,14 +206,54 @@ public final class QuorumTracker {
         followers.values().forEach(follower -> follower.reportedUnreachable = false);
     }
 
+    long promiseNumber() {
+        return promiseNumber;
+    }
+
+    /** Makes the next heartbeats ask the followers for their promises, as they do from the start. */
+    public synchronized void askForPromises() {
+        promiseNumber |= 1;
+    }
+
+    /**
+     * Makes the next heartbeats release the followers from their promises, so that they can elect a successor at once.
+     *
+     * @param endLease must end the lease that rests on these promises. No confirmation arrives while it runs
+     */
+    public synchronized void releasePromises(Runnable endLease) {
+        endLease.run();
+        for (Follower follower : followers.values()) {
+            follower.renewalRequests.clear();
+            follower.confirmedUntilNanos = LeaderLease.DISTANT_PAST;
+        }
+        promiseNumber += promiseNumber % 2;
+    }
+
+    /**
+     * Returns the shortest promise on which this leader can count, at most the given one. It is zero with a follower of
+     * an older version, which also needs frequent heartbeats to stay a follower.
+     */
+    public synchronized Duration shortestPromise(Duration limit) {
+        if (!PromiseFields.asksForPromise(promiseNumber) && hasFollowers()) {
+            return Duration.ZERO;
+        }
+        Duration shortest = limit;
+        for (Follower follower : activeFollowers()) {
+            if (follower.promiseLength != null && follower.promiseLength.compareTo(shortest) < 0) {
+                shortest = follower.promiseLength;
+            }
+        }
+        return shortest;
+    }
+
     /** Sends heartbeats to all followers to renew the leader lease. Does not wait for the replies. */
     public void requestLeaseRenewal(long nowNanos) {
         List<LogAppender> appenders;
         synchronized (this) {
-            lastRenewalRequestNanos = nowNanos;
+            RenewalRequest request = new RenewalRequest(nowNanos, PromiseFields.asksForPromise(promiseNumber));
             for (Follower follower : activeFollowers()) {
-                follower.renewalRequests.values().removeIf(old -> nowNanos - old > LEASE.toNanos());
-                follower.renewalRequests.put(follower.appender.getCallId(), nowNanos);
+                follower.renewalRequests.values().removeIf(old -> nowNanos - old.nanos() > OLDEST_REQUEST.toNanos());
+                follower.renewalRequests.put(follower.appender.getCallId(), request);
             }
             appenders = activeFollowers().stream()
                     .map(follower -> follower.appender)
@@ -210,48 +262,50 @@ public final class QuorumTracker {
         appenders.forEach(LogAppender::triggerHeartbeat);
     }
 
-    /** Records a follower's AppendEntries reply, and reports up to which time a majority has confirmed this leader. */
-    void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto answer) {
-        long since;
-        synchronized (this) {
-            Follower follower = followers.get(appender.getFollowerId());
-            if (follower == null || !follower.appender.equals(appender)) {
-                // Ignore a follower's reply that belongs to an earlier raft term.
-                return;
-            }
-            follower.expectedIndex = answer.getNextIndex();
-            var request =
-                    follower.renewalRequests.floorEntry(answer.getServerReply().getCallId());
-            if (request == null
-                    || request.getValue() <= follower.confirmedNanos
-                    || answer.getResult() != AppendResult.SUCCESS
-                    || answer.getTerm() > follower.term) {
-                return;
-            }
-            follower.confirmedNanos = request.getValue();
-
-            // During a membership change, the lease needs a majority of both the old and the new members.
-            RaftConfiguration members = appender.getServer().getRaftConf();
-            RaftPeerId self = appender.getServer().getId();
-            since = lastMajorityAckTime(members.getCurrentPeers(), self);
-            if (!members.getPreviousPeers().isEmpty()) {
-                since = Math.min(since, lastMajorityAckTime(members.getPreviousPeers(), self));
-            }
+    /** Records a follower's AppendEntries reply, and reports until when a majority has confirmed this leader. */
+    synchronized void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto answer) {
+        Follower follower = followers.get(appender.getFollowerId());
+        if (follower == null || !follower.appender.equals(appender)) {
+            // Ignore a follower's reply that belongs to an earlier raft term.
+            return;
         }
-        if (since != LeaderLease.DISTANT_PAST) {
-            events.onMajorityConfirmed(since);
+        Duration promise = PromiseFields.promiseLength(answer);
+        follower.promiseLength = promise;
+        var entry = follower.renewalRequests.floorEntry(answer.getServerReply().getCallId());
+        if (entry == null || answer.getResult() != AppendResult.SUCCESS || answer.getTerm() > follower.term) {
+            return;
+        }
+        RenewalRequest request = entry.getValue();
+        long promisedNanos = request.asksForPromise() ? promise.toNanos() / 100 * PROMISE_PERCENT : 0;
+        long followerUntil = request.nanos() + promisedNanos + LEASE.toNanos();
+        if (followerUntil <= follower.confirmedUntilNanos) {
+            return;
+        }
+        follower.confirmedUntilNanos = followerUntil;
+        // During a membership change, the lease needs a majority of both the old and the new members.
+        RaftConfiguration members = appender.getServer().getRaftConf();
+        RaftPeerId self = appender.getServer().getId();
+        long until = confirmedByMajorityUntil(members.getCurrentPeers(), self);
+        if (!members.getPreviousPeers().isEmpty()) {
+            until = Math.min(until, confirmedByMajorityUntil(members.getPreviousPeers(), self));
+        }
+        if (until != LeaderLease.DISTANT_PAST && until != Long.MAX_VALUE) {
+            events.onMajorityConfirmed(until);
         }
     }
 
-    /** Returns the latest time at which more than half of the given voters still followed this leader. */
-    private long lastMajorityAckTime(Collection<RaftPeer> voters, RaftPeerId self) {
+    /**
+     * Returns the latest time for which more than half of the given voters have confirmed this leader. The leader
+     * itself sets no limit, because it ends its lease before it votes.
+     */
+    private long confirmedByMajorityUntil(Collection<RaftPeer> voters, RaftPeerId self) {
         long[] instants = voters.stream()
                 .mapToLong(voter -> {
+                    if (voter.getId().equals(self)) {
+                        return Long.MAX_VALUE;
+                    }
                     Follower follower = followers.get(voter.getId());
-                    boolean isSelf = voter.getId().equals(self);
-                    return isSelf
-                            ? lastRenewalRequestNanos
-                            : follower == null ? LeaderLease.DISTANT_PAST : follower.confirmedNanos;
+                    return follower == null ? LeaderLease.DISTANT_PAST : follower.confirmedUntilNanos;
                 })
                 .sorted()
                 .toArray();

@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
@@ -34,10 +36,12 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.FollowerElections;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
@@ -46,6 +50,7 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,10 +79,12 @@ public final class RaftNode implements AutoCloseable {
     private final RaftTuning tuning;
     private final Predicate<String> isHandingOver;
     private final TimeSource moments;
+    private final VotePromise promise;
+    private final TermFileMonitor termFile;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private volatile boolean started;
-    private volatile boolean hasUnsavedTerm;
+    private volatile @Nullable StateMachine stateMachine;
     private volatile Runnable stopWatchingTermFile = () -> {};
     private volatile @Nullable EventLoopGroup eventLoop;
     private volatile @Nullable RaftServer server;
@@ -100,6 +107,9 @@ public final class RaftNode implements AutoCloseable {
         this.tuning = tuning;
         this.isHandingOver = isHandingOver;
         this.moments = moments;
+        promise = new VotePromise(tuning.electionTimeout(), this::currentTerm, moments);
+        termFile = new TermFileMonitor(
+                failure -> Objects.requireNonNull(stateMachine).event().notifyLogFailed(failure, null), moments);
     }
 
     /**
@@ -125,25 +135,15 @@ public final class RaftNode implements AutoCloseable {
             QuorumTracker quorum,
             Consumer<Object> onMessage)
             throws IOException {
-        watchTermFile(storage, machine);
+        stateMachine = machine;
+        stopWatchingTermFile = AtomicFileOutputStream.watch(
+                storage.resolve(ConfiguredMembers.GROUP.getUuid().toString(), "current", "raft-meta"), termFile);
         server = buildServer(group, storage, machine, quorum, onMessage);
         server().start();
         for (RaftGroupId stored : server().getGroupIds()) {
             info = server().getDivision(stored).getInfo();
         }
         started = true;
-    }
-
-    /**
-     * Makes a failed write of the term and vote as fatal as a failed write of the log. Ratis would continue with a term
-     * that is only in memory, and after a restart the leader of the older term could overwrite acknowledged entries.
-     */
-    private void watchTermFile(Path storage, StateMachine machine) {
-        Path file = storage.resolve(ConfiguredMembers.GROUP.getUuid().toString(), "current", "raft-meta");
-        stopWatchingTermFile = AtomicFileOutputStream.watchFailures(file, failure -> {
-            hasUnsavedTerm = true;
-            machine.event().notifyLogFailed(failure, null);
-        });
     }
 
     private RaftServer buildServer(
@@ -161,8 +161,8 @@ public final class RaftNode implements AutoCloseable {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, new GrpcServices.Customizer() {
             @Override
             public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-                return builder.intercept(
-                                new RaftPortInterceptor(RaftNode.this::lastFlushedIndex, onMessage, isHandingOver))
+                return builder.intercept(new RaftPortInterceptor(
+                                promise, RaftNode.this::lastFlushedIndex, onMessage, isHandingOver))
                         .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
                         .channelType(NioServerSocketChannel.class)
                         .bossEventLoopGroup(loop)
@@ -197,7 +197,7 @@ public final class RaftNode implements AutoCloseable {
      * {@link RaftLog#INVALID_LOG_INDEX} if that index is unknown, or if the term could not be saved.
      */
     private long lastFlushedIndex() {
-        if (hasUnsavedTerm) {
+        if (termFile.hasFailed()) {
             return RaftLog.INVALID_LOG_INDEX;
         }
         try {
@@ -275,12 +275,57 @@ public final class RaftNode implements AutoCloseable {
         return leader == null ? null : leader.toString();
     }
 
-    /** Replaces the connections to a member in the background, resolving its host name again. */
-    public void reconnect(String member) {
-        RaftPeerClient.THREADS
-                .newThread(() -> server().getServerRpc()
-                        .handleException(RaftPeerId.valueOf(member), new IOException("no answer"), true))
-                .start();
+    private long currentTerm() {
+        DivisionInfo divisionInfo = info;
+        return divisionInfo == null ? Long.MAX_VALUE : divisionInfo.getCurrentTerm();
+    }
+
+    /** Returns how long this follower has not heard from a leader or a candidate; zero for any other node. */
+    Duration silence() {
+        return isRaftGroupRunning() ? FollowerElections.silence(ratisServerForGroup()) : Duration.ZERO;
+    }
+
+    /** Starts an election if {@link #silence} exceeds the given time, and returns whether it did. May block. */
+    boolean startElectionAfterSilence(Duration minimum) {
+        return isVoter() && FollowerElections.startAfterSilence(ratisServerForGroup(), minimum);
+    }
+
+    /** Returns the time until this node may vote again, which is negative if it may. */
+    public Duration remainingPromise() {
+        return promise.remaining();
+    }
+
+    /** Returns how long this node's latest write of its term and vote took, or has taken so far. */
+    public Duration voteWriteTime() {
+        return termFile.latestWriteTime();
+    }
+
+    /**
+     * Tests the connection that carries votes and log entries to a member, with a request that needs neither a lock nor
+     * the disk there. The result is true for any answer of the member, even an error.
+     */
+    CompletableFuture<Boolean> ping(InstanceKey member) {
+        ReadIndexRequestProto request = ReadIndexRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(members.peerId().toByteString())
+                        .setReplyId(ConfiguredMembers.peerId(member).toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(ConfiguredMembers.GROUP)))
+                .build();
+        try {
+            return server().getServerRpc()
+                    .async()
+                    .readIndexAsync(request)
+                    .handle((_, error) ->
+                            error == null || Status.fromThrowable(error).getCode() == Status.Code.INTERNAL);
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot ping {}", member, e);
+            return CompletableFuture.completedFuture(false);
+        }
+    }
+
+    /** Replaces the connection to a member, resolving its host name again. Blocks while the old one closes. */
+    void reconnect(String member) {
+        server().getServerRpc().handleException(RaftPeerId.valueOf(member), new IOException("no answer"), true);
     }
 
     /** Proposes a raft log entry. Blocks until Ratis accepts it; the future completes when the entry is applied. */

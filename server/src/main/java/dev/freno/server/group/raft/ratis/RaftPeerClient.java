@@ -84,11 +84,11 @@ public final class RaftPeerClient {
     public static final ThreadFactory THREADS =
             Thread.ofPlatform().daemon().name("freno-raft-port-", 0).factory();
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration STATE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration LINEARIZABLE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The longer query timeout for command-line tools, whose slow JVM start must not make a node look unreachable. */
+    /** The longer query timeout, with which neither a slow start nor a long distance makes a node look unreachable. */
     private static final Duration LONG_STATE_TIMEOUT = Duration.ofSeconds(4);
 
     /** The maximum length of a failure reason, which {@code freno group status} prints in a table. */
@@ -107,7 +107,7 @@ public final class RaftPeerClient {
     private final Duration queryTimeout;
 
     /**
-     * Creates a client with the default query timeout.
+     * Creates a client with a short query timeout.
      *
      * @param security the TLS settings of the raft ports; empty if they are unprotected
      */
@@ -122,7 +122,7 @@ public final class RaftPeerClient {
         this.queryTimeout = queryTimeout;
     }
 
-    /** Creates a client with a longer query timeout, for a process that has just started. */
+    /** Creates a client with a longer query timeout, for callers that need an answer more than a quick result. */
     public static RaftPeerClient withLongTimeout(ConfiguredMembers configured, Parameters security) {
         return new RaftPeerClient(configured, security, LONG_STATE_TIMEOUT);
     }
@@ -144,7 +144,7 @@ public final class RaftPeerClient {
         return new RaftGroupReport(List.copyOf(first), nodes, null);
     }
 
-    /** Queries all nodes in parallel. Takes at most the query timeout, plus half a second for connecting. */
+    /** Queries all nodes in parallel. Takes at most the query timeout, plus a second for connecting. */
     private static <T> Map<InstanceKey, T> queryInParallel(
             Collection<InstanceKey> addresses, Function<InstanceKey, T> question) {
         try (ExecutorService threads = Executors.newThreadPerTaskExecutor(THREADS)) {
@@ -323,14 +323,15 @@ public final class RaftPeerClient {
 
     /** Queries a node's local state, without involving the leader or a majority. */
     public String queryLocalState(InstanceKey node, String message) throws IOException {
+        try (PeerConnection connection = connect(node)) {
+            return connection.query(message);
+        }
+    }
+
+    /** Opens a connection for repeated queries of a node's local state. */
+    public PeerConnection connect(InstanceKey node) throws IOException {
         testConnection(node);
-        Message question = Message.valueOf(message);
-        return callWithNewClient(
-                        node,
-                        STATE_TIMEOUT,
-                        client -> replyContentOrThrow(
-                                client.io().sendStaleRead(question, 0, ConfiguredMembers.peerId(node))))
-                .toStringUtf8();
+        return new PeerConnection(node, newClient(node, queryTimeout));
     }
 
     /** Queries the freno version and forced leadership of the given nodes. Clock offsets are left unknown. */
@@ -346,18 +347,24 @@ public final class RaftPeerClient {
         });
     }
 
+    /** See {@link PeerConnection#queryLogFormat}. */
+    public int queryLogFormat(InstanceKey node) throws IOException {
+        try (PeerConnection connection = connect(node)) {
+            return connection.queryLogFormat();
+        }
+    }
+
     /** Queries a node's HTTP address. Returns null if the node is unreachable or reports none. */
     public @Nullable InstanceKey queryHttpAddress(InstanceKey node) {
-        try {
-            String answer = queryLocalState(node, HTTP);
-            return answer.isEmpty() ? null : InstanceKey.parse(answer, node.port());
+        try (PeerConnection connection = connect(node)) {
+            return connection.queryHttpAddress();
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             LOG.debug("{} does not say where it serves HTTP", node, e);
             return null;
         }
     }
 
-    private static ByteString replyContentOrThrow(RaftClientReply reply) throws IOException {
+    static ByteString replyContentOrThrow(RaftClientReply reply) throws IOException {
         if (!reply.isSuccess()) {
             throw new IOException(String.valueOf(reply.getException()));
         }
@@ -367,6 +374,15 @@ public final class RaftPeerClient {
     private <T> T callWithNewClient(
             InstanceKey address, Duration deadline, CheckedFunction<RaftClient, T, IOException> call)
             throws IOException {
+        RaftClient client = newClient(address, deadline);
+        try {
+            return call.apply(client);
+        } finally {
+            closeInBackground(client);
+        }
+    }
+
+    private RaftClient newClient(InstanceKey address, Duration deadline) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, new RaftRpc());
         GrpcConfigKeys.setUseEpoll(properties, false);
@@ -374,24 +390,17 @@ public final class RaftPeerClient {
         RaftPeer peer = RaftPeer.newBuilder(ConfiguredMembers.toRaftPeer(address))
                 .setAddress(configured.connectAddress(address).toString())
                 .build();
-        RaftClient client = RaftClient.newBuilder()
+        return RaftClient.newBuilder()
                 .setRaftGroup(RaftGroup.valueOf(ConfiguredMembers.GROUP, peer))
                 .setLeaderId(peer.getId())
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .setProperties(properties)
                 .setParameters(security)
                 .build();
-        try {
-            return call.apply(client);
-        } finally {
-            // Close in the background, because closing a Ratis client waits three seconds for an unreachable node.
-            THREADS.newThread(() -> IOUtils.cleanup(LOG, client)).start();
-        }
     }
 
-    /** Returns the highest log format version that a node can read; 0 if the node is too old to support the query. */
-    public int queryLogFormat(InstanceKey node) throws IOException {
-        String versions = queryLocalState(node, FORMAT);
-        return versions.matches("[0-9]{1,9} .*") ? Integer.parseInt(versions.substring(0, versions.indexOf(' '))) : 0;
+    /** Closes a client on another thread, because closing it waits three seconds for an unreachable node. */
+    static void closeInBackground(RaftClient client) {
+        THREADS.newThread(() -> IOUtils.cleanup(LOG, client)).start();
     }
 }

@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gRPC interceptor on the raft port that works around five defects of Ratis 3.3.0:
+ * A gRPC interceptor on the raft port that keeps this node's {@link VotePromise}, and works around five defects of
+ * Ratis 3.3.0:
  *
  * <ul>
  *   <li>Ratis checks a leader's term and appends its entries without holding one lock over both steps. This node could
@@ -61,6 +62,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean refusedBefore = new AtomicBoolean();
+    private final VotePromise promise;
     private final LongSupplier onDisk;
     private final Consumer<Object> onMessage;
     private final Predicate<String> isHandingOver;
@@ -72,7 +74,9 @@ final class RaftPortInterceptor implements ServerInterceptor {
      * @param onMessage receives each message from another node before Ratis handles it; must not block
      * @param isHandingOver whether the named member is giving leadership away; must not block
      */
-    RaftPortInterceptor(LongSupplier onDisk, Consumer<Object> onMessage, Predicate<String> isHandingOver) {
+    RaftPortInterceptor(
+            VotePromise promise, LongSupplier onDisk, Consumer<Object> onMessage, Predicate<String> isHandingOver) {
+        this.promise = promise;
         this.onDisk = onDisk;
         this.onMessage = onMessage;
         this.isHandingOver = isHandingOver;
@@ -85,6 +89,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
         AckOnlyIfFlushedCall<Q, A> answers = new AckOnlyIfFlushedCall<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(answers, headers)) {
             private boolean refused;
+            private boolean isPreVote;
 
             @Override
             public void onMessage(Q message) {
@@ -92,6 +97,10 @@ final class RaftPortInterceptor implements ServerInterceptor {
                     return;
                 }
                 onMessage.accept(message);
+                isPreVote = message instanceof RequestVoteRequestProto vote && vote.getPreVote();
+                if (message instanceof AppendEntriesRequestProto request) {
+                    promise.onAppendEntries(request);
+                }
                 if (message instanceof InstallSnapshotRequestProto snapshot && hasUnsafeSnapshotPath(snapshot)) {
                     refused = true;
                     answers.close(Status.INVALID_ARGUMENT.withDescription("no name of a snapshot"), new Metadata());
@@ -118,8 +127,16 @@ final class RaftPortInterceptor implements ServerInterceptor {
                 if (refused) {
                     return;
                 }
-                if (votes) {
+                if (isPreVote) {
                     runUnderLock(super::onHalfClose);
+                } else if (votes) {
+                    runUnderLock(() -> {
+                        if (!promise.runUnlessPromised(super::onHalfClose)) {
+                            answers.close(
+                                    Status.ABORTED.withDescription("this node still follows its leader"),
+                                    new Metadata());
+                        }
+                    });
                 } else {
                     super.onHalfClose();
                 }
@@ -190,14 +207,14 @@ final class RaftPortInterceptor implements ServerInterceptor {
             long flushedIndex = onDisk.getAsLong();
             if (reply.getResult() == AppendResult.SUCCESS && reply.getMatchIndex() > flushedIndex) {
                 close(Status.UNAVAILABLE.withDescription("not on disk yet"), new Metadata());
-            } else if (reply.getFollowerCommit() > flushedIndex) {
-                // Never report a commit index above the last entry on disk. The other nodes remember the reported
-                // index, and after a failed write this node's data would be mistaken for an outdated backup.
-                super.sendMessage(
-                        (A) reply.toBuilder().setFollowerCommit(flushedIndex).build());
-            } else {
-                super.sendMessage(message);
+                return;
             }
+            // Never report a commit index above the last entry on disk. The other nodes remember the reported index,
+            // and after a failed write this node's data would be mistaken for an outdated backup.
+            AppendEntriesReplyProto truthful = reply.toBuilder()
+                    .setFollowerCommit(Math.min(reply.getFollowerCommit(), flushedIndex))
+                    .build();
+            super.sendMessage((A) PromiseFields.withPromiseLength(truthful, promise.length()));
         }
 
         @Override

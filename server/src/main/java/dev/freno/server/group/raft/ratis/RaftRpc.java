@@ -7,12 +7,15 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gRPC transport of Ratis, with one shared factory for all servers and clients that have the same parameters.
@@ -61,7 +64,14 @@ final class RaftRpc implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            LogAppender appender = new GrpcLogAppender(server, withReplyObserver(state), follower);
+            LogAppender appender = new GrpcLogAppender(server, withReplyObserver(state), follower) {
+                @Override
+                public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+                        throws RaftLogIOException {
+                    AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+                    return request == null ? null : PromiseFields.withPromiseNumber(request, quorum.promiseNumber());
+                }
+            };
             quorum.registerFollower(appender);
             return appender;
         }

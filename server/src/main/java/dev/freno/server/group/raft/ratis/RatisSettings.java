@@ -31,6 +31,9 @@ import org.apache.ratis.util.TimeDuration;
  * unsafe; comments give the reasons for the less obvious settings.
  */
 public final class RatisSettings {
+    /** How long a node waits for a vote or an acknowledgement from another node. */
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
+
     private RatisSettings() {}
 
     /**
@@ -79,11 +82,14 @@ public final class RatisSettings {
         GrpcConfigKeys.Server.setPort(properties, members.listen().port());
         // Use Java NIO: raft sends too few messages to benefit from native epoll.
         GrpcConfigKeys.setUseEpoll(properties, false);
+        // Use one connection to each member. With a second one for heartbeats, either could die alone, and a new leader
+        // would begin with a TLS handshake.
+        GrpcConfigKeys.Server.setHeartbeatChannel(properties, false);
         RaftServerConfigKeys.ThreadPool.setProxySize(properties, 1);
         RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1);
         // Two threads for client requests, so that a blocked command does not block reads.
         RaftServerConfigKeys.ThreadPool.setClientSize(properties, 2);
-        configureElections(properties, members.isSingleNode(), tuning.electionTimeout());
+        configureElections(properties, members.isSingleNode(), tuning);
         configureLog(properties, storage, tuning);
         return properties;
     }
@@ -106,21 +112,27 @@ public final class RatisSettings {
         }
     }
 
-    private static void configureElections(RaftProperties properties, boolean sole, Duration timeout) {
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, toTimeDuration(timeout));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, toTimeDuration(timeout.multipliedBy(2)));
-        // A single node has no competing candidates, so it holds its first election almost immediately.
-        Duration first = Duration.ofMillis(sole ? 5 : 100);
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, toTimeDuration(first));
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, toTimeDuration(first.multipliedBy(3)));
-        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, toTimeDuration(Duration.ofSeconds(1)));
+    private static void configureElections(RaftProperties properties, boolean sole, RaftTuning tuning) {
+        TimeDuration min = toTimeDuration(tuning.electionTimeout());
+        TimeDuration max = toTimeDuration(tuning.maxElectionTimeout());
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
+        // A single node has no competing candidates, so it holds its first election almost immediately. Any other node
+        // must not: it may have promised its leader to wait, and its first votes may be as slow as later ones.
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
+                properties, sole ? toTimeDuration(Duration.ofMillis(5)) : min);
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
+                properties, sole ? toTimeDuration(Duration.ofMillis(15)) : max);
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, toTimeDuration(REQUEST_TIMEOUT));
+        // A follower that oversleeps by this much skips its election. The default of 300 ms is usual with little CPU.
+        RaftServerConfigKeys.setSleepDeviationThreshold(properties, toTimeDuration(REQUEST_TIMEOUT));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
         // Shorten the time for which a leader that has stepped down stays out of elections; the default is 10 s. A
         // single node gains nothing by stepping down, but still needs a finite value, because it may get followers
         // while it runs. Ratis also makes a leader step down after a JVM pause of this length, so the value is not
         // below the election timeout.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                properties, toTimeDuration(Duration.ofSeconds(sole ? 30 : Math.max(1, timeout.toSeconds()))));
+                properties, sole ? toTimeDuration(Duration.ofSeconds(30)) : max);
         // Keep the raft server running after a long JVM pause. By default, Ratis closes it after a pause of one minute,
         // but leaves the process running.
         RaftServerConfigKeys.setCloseThreshold(properties, toTimeDuration(Duration.ofDays(3650)));

@@ -15,8 +15,8 @@ import org.apache.ratis.server.leader.LogAppender;
  * <p>One instance serves one follower in one term. Thread-safe.
  */
 final class UnacknowledgedEntryResender {
-    /** How long to wait for a follower's acknowledgement before resending. It equals Ratis' request timeout. */
-    static final Duration ACK_TIMEOUT = Duration.ofSeconds(1);
+    /** How long to wait for a follower's acknowledgement before resending. */
+    static final Duration ACK_TIMEOUT = RatisSettings.REQUEST_TIMEOUT;
 
     private final TimeSource moments;
     private long awaitedIndex = -1;

@@ -14,6 +14,7 @@ final class QuorumTrackerTest {
     private static final String SELF = ScriptedFollowers.SELF;
     private static final long TERM = 7;
     private static final long MILLI = 1_000_000;
+    private static final Duration PROMISE = Duration.ofSeconds(1);
 
     private final ScriptedFollowers followers = new ScriptedFollowers();
     private final List<String> heard = new ArrayList<>();
@@ -24,8 +25,8 @@ final class QuorumTrackerTest {
         }
 
         @Override
-        public void onMajorityConfirmed(long sinceNanos) {
-            heard.add("since " + sinceNanos);
+        public void onMajorityConfirmed(long untilNanos) {
+            heard.add("since " + (untilNanos - QuorumTracker.LEASE.toNanos()));
         }
     });
 
@@ -41,10 +42,9 @@ final class QuorumTrackerTest {
         quorum.onAppendEntriesReply(sender, ScriptedFollowers.appendEntriesReply(number, AppendResult.SUCCESS, TERM));
     }
 
-    private void answerWithNextIndex(LogAppender sender, long nextIndex) {
-        var reply = ScriptedFollowers.appendEntriesReply(followers.simulateSend(sender), AppendResult.SUCCESS, TERM);
-        quorum.onAppendEntriesReply(
-                sender, reply.toBuilder().setNextIndex(nextIndex).build());
+    private void answerWithPromise(LogAppender sender, long number) {
+        var reply = ScriptedFollowers.appendEntriesReply(number, AppendResult.SUCCESS, TERM);
+        quorum.onAppendEntriesReply(sender, PromiseFields.withPromiseLength(reply, PROMISE));
     }
 
     @Test
@@ -187,12 +187,12 @@ final class QuorumTrackerTest {
     }
 
     @Test
-    void replyAfterTheRequestedLeaseWouldHaveExpiredIsIgnored() {
+    void replyLongAfterItsRequestIsIgnored() {
         followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
         quorum.requestLeaseRenewal(100);
         long lost = followers.simulateSend(a);
-        quorum.requestLeaseRenewal(MILLI * 300);
+        quorum.requestLeaseRenewal(MILLI * 6000);
 
         answer(a, lost);
 
@@ -269,17 +269,49 @@ final class QuorumTrackerTest {
         assertThat(quorum.isMajorityAheadOfLeader()).isTrue();
     }
 
-    /** The last entry of the leader's log has the index 0. */
     @Test
-    void followerLacksAnEntryOnlyWhileItExpectsOneThatTheLeaderHas() {
+    void promiseOfAMajorityExtendsTheLeaseByMostOfItsLength() {
+        followers.setMembers(SELF, "a", "b");
         LogAppender a = joined("a");
-        assertThat(quorum.replicationProgress().get("a").missingIndex()).isNull();
+        quorum.requestLeaseRenewal(0);
 
-        answerWithNextIndex(a, 0);
-        assertThat(quorum.replicationProgress().get("a").missingIndex()).isZero();
+        answerWithPromise(a, followers.simulateSend(a));
 
-        answerWithNextIndex(a, 1);
-        assertThat(quorum.replicationProgress().get("a").missingIndex()).isNull();
+        assertThat(heard).containsExactly("since " + 900 * MILLI);
+    }
+
+    /** The three nodes without a promise could elect a successor, which would wait only for the short lease. */
+    @Test
+    void leaseStaysShortIfTheMajorityNeedsAFollowerOfAnOlderVersion() {
+        followers.setMembers(SELF, "a", "old", "c", "d");
+        LogAppender a = joined("a");
+        LogAppender old = joined("old");
+        quorum.requestLeaseRenewal(0);
+
+        answerWithPromise(a, followers.simulateSend(a));
+        answer(old, followers.simulateSend(old));
+
+        assertThat(heard).containsExactly("since 0");
+        assertThat(quorum.shortestPromise(PROMISE)).isZero();
+    }
+
+    @Test
+    void releasedPromisesNoLongerExtendTheLease() {
+        followers.setMembers(SELF, "a", "b");
+        LogAppender a = joined("a");
+        quorum.requestLeaseRenewal(0);
+        long beforeRelease = followers.simulateSend(a);
+
+        quorum.releasePromises(() -> heard.add("ended"));
+        assertThat(PromiseFields.asksForPromise(quorum.promiseNumber())).isFalse();
+        answerWithPromise(a, beforeRelease);
+        quorum.requestLeaseRenewal(100);
+        long whileReleased = followers.simulateSend(a);
+        quorum.askForPromises();
+        answerWithPromise(a, whileReleased);
+
+        assertThat(heard).containsExactly("ended", "since 100");
+        assertThat(quorum.promiseNumber()).isEqualTo(3);
     }
 
     @Test

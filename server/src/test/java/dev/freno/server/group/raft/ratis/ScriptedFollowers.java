@@ -14,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -126,10 +127,16 @@ public final class ScriptedFollowers {
         return createStub(
                 RaftServer.Division.class,
                 Map.of(
-                        "getInfo", arguments -> info,
-                        "getRaftConf", arguments -> conf,
-                        "getRaftLog", arguments -> log,
-                        "getId", arguments -> RaftPeerId.valueOf(SELF)));
+                        "getInfo",
+                        arguments -> info,
+                        "getRaftConf",
+                        arguments -> conf,
+                        "properties",
+                        arguments -> createStub(DivisionProperties.class, Map.of("maxRpcTimeoutMs", none -> 0)),
+                        "getRaftLog",
+                        arguments -> log,
+                        "getId",
+                        arguments -> RaftPeerId.valueOf(SELF)));
     }
 
     static AppendEntriesReplyProto appendEntriesReply(long number, AppendResult result, long term) {

@@ -1,0 +1,41 @@
+package org.apache.ratis.server.impl;
+
+import java.time.Duration;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Lets freno start an ordinary election, with its pre-vote, before the timer of Ratis does. This class is in a package
+ * of Ratis because the public interface offers only an election without a pre-vote, which deposes a healthy leader.
+ */
+public final class FollowerElections {
+    private FollowerElections() {}
+
+    /**
+     * Returns how long a follower has heard from neither a leader nor a candidate that it supports. Returns zero if the
+     * node is not a running follower, or is still writing a leader's entries. Never blocks.
+     */
+    public static Duration silence(RaftServer.Division division) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        return server.getRole()
+                .getFollowerState()
+                .filter(follower ->
+                        server.isRunning() && server.getInfo().isFollower() && follower.getOutstandingOp() == 0)
+                .map(follower -> Duration.ofMillis(follower.getLastRpcTime().elapsedTimeMs()))
+                .orElse(Duration.ZERO);
+    }
+
+    /**
+     * Starts an election if the follower's silence has lasted longer than the given time, and returns whether it did.
+     * Blocks while the node writes a vote to its disk.
+     */
+    public static boolean startAfterSilence(RaftServer.Division division, Duration minimum) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        synchronized (server) {
+            boolean isDue = silence(server).compareTo(minimum) > 0;
+            if (isDue) {
+                server.changeToCandidate(false);
+            }
+            return isDue;
+        }
+    }
+}

@@ -31,8 +31,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -96,6 +98,7 @@ public final class RaftGroup implements Group {
     private final HungDiskDetector hungDisk;
     private final PeerReconnector reconnector;
     private final ElectionTimer electionTimer;
+    private final LeadershipDiagnosis diagnosis;
 
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable String fatalError;
@@ -153,6 +156,7 @@ public final class RaftGroup implements Group {
         reconnector =
                 new PeerReconnector(members.self(), node, leadership.quorumTracker(), peerClient, tuning, moments);
         electionTimer = new ElectionTimer(members.self(), node, tuning);
+        diagnosis = new LeadershipDiagnosis(tuning.renewalInterval(), this::measureDiskAndPeers, LOG::warn);
         announceFromNanos = moments.now().nanos();
     }
 
@@ -250,9 +254,16 @@ public final class RaftGroup implements Group {
                 announceFromNanos = now.nanos() + ANNOUNCE_EVERY.toNanos();
                 proposals.appendLeadershipLogEntry(announcement);
             }
+            diagnosis.observe(status().leader() != null || handover.isInProgress(), now.nanos());
         } finally {
             notifier.notifyChanges(now);
         }
+    }
+
+    private LeadershipDiagnosis.Measurements measureDiskAndPeers() {
+        Set<InstanceKey> peers = new HashSet<>(node.members());
+        peers.remove(members.self());
+        return new LeadershipDiagnosis.Measurements(node.voteWriteTime(), peers, reconnector.responseTimes());
     }
 
     /**

@@ -79,6 +79,10 @@ final class LinkRewriter {
         String anchor = hash < 0 ? "" : to.substring(hash + 1);
         String file =
                 hash == 0 ? document.file() : resolveRelativePath(document, hash < 0 ? to : to.substring(0, hash));
+        if (file.startsWith(ManualPage.RECIPES + "/") && Files.exists(checkout.resolve(file))) {
+            link.setDestination(addresses.get(ManualPage.RECIPES) + "#" + RecipesPage.anchorOf(Path.of(file)));
+            return;
+        }
         MarkdownDocument target = documents.get(file);
         boolean targetExists = target == null
                 ? Files.exists(checkout.resolve(file))

@@ -16,6 +16,9 @@ record ManualPage(String chapter, String file, String label) {
     /** The OpenAPI description of freno's HTTP routes, from which the page "All routes" is generated. */
     static final String ROUTES = "docs/openapi.yaml";
 
+    /** The folder whose files the page "Recipes" shows. */
+    static final String RECIPES = "examples/recipes";
+
     /** The placeholder for the node's root URL in links. Each page replaces the placeholder with a relative path. */
     static final String NODE = "@/";
 
@@ -64,6 +67,7 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("Reference", "docs/configuration.md", "Configuration"),
             new ManualPage("Reference", "docs/http.md", "HTTP"),
             new ManualPage("Reference", ROUTES, "All routes"),
+            new ManualPage("Reference", RECIPES, "Recipes"),
             new ManualPage("Reference", "docs/logins.md", "Logins"),
             new ManualPage("Reference", "docs/limits.md", "Limits"),
             new ManualPage("Reference", "docs/performance.md", "Performance"),

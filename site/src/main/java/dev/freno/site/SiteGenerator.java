@@ -63,6 +63,8 @@ public final class SiteGenerator {
         documents.put(
                 ManualPage.ROUTES,
                 MarkdownDocument.parse(ManualPage.ROUTES, new HttpApiReferencePage(routes).toMarkdown()));
+        String recipes = RecipesPage.toMarkdown(listFolder(checkout.resolve(ManualPage.RECIPES)));
+        documents.put(ManualPage.RECIPES, MarkdownDocument.parse(ManualPage.RECIPES, recipes));
         MovedSections moved = MovedSections.addForwardingLinks(checkout, documents);
         rewriteAndCheckLinks(documents, moved.standIns());
 

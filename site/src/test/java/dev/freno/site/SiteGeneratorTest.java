@@ -24,6 +24,7 @@ class SiteGeneratorTest {
     void write() throws IOException {
         pages = checkout.resolve("pages");
         Files.createDirectories(checkout.resolve("docs").resolve("images"));
+        Files.createDirectories(checkout.resolve(ManualPage.RECIPES));
         write(
                 "docs/openapi.yaml",
                 "info: {description: All.}\ntags: []\npaths: {}\ncomponents: {schemas: {Message: {properties: {}}}}\n");
@@ -41,6 +42,15 @@ class SiteGeneratorTest {
     private String page(String name) throws IOException {
         new SiteGenerator(checkout, pages).write();
         return Files.readString(pages.resolve(name));
+    }
+
+    @Test
+    void linkToARecipeLeadsToTheTextOfItsFile() throws IOException {
+        write("examples/recipes/load_rows.sh", "# Loads the rows.\npsql <rows.sql\n");
+        write("docs/http.md", "# HTTP\n\nCopy [the script](../examples/recipes/load_rows.sh).\n");
+
+        assertThat(page("http.html")).contains("<a href=\"../docs/recipes#load_rowssh\">the script</a>");
+        assertThat(page("recipes.html")).contains("id=\"load_rowssh\"", "# Loads the rows.\npsql &lt;rows.sql\n");
     }
 
     @Test

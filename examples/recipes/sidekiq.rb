@@ -1,8 +1,8 @@
 # frozen_string_literal: true
 
 # Lets each Sidekiq job with `sidekiq_options queue: "bulk"` wait for its turn.
-# Save this file as config/initializers/freno.rb, and start the workers with `sidekiq -q
-# bulk`.
+# Save this file as config/initializers/freno.rb, and start the workers with
+# `sidekiq -q bulk`.
 
 require "freno"
 

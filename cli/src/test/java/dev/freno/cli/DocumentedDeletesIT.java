@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the jobs of {@code docs/clients.md}, with the drivers that Debian has. */
+/** Runs the delete loops in {@code examples/recipes}, with the drivers that Debian has. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class DocumentedDeletesIT {
@@ -27,13 +27,13 @@ class DocumentedDeletesIT {
     private static final int ROWS = 1500;
 
     /**
-     * A job of the page.
+     * A delete loop.
      *
-     * @param marker a text that only this job's code block contains, among the blocks of its language
+     * @param recipe the name of the job's file
      * @param imports code that fails unless the job's libraries are installed
      * @param setup what an application of the job's framework would provide
      */
-    private record Example(String name, String language, String marker, String imports, String setup) {
+    private record Example(String name, String language, String recipe, String imports, String setup) {
         @Override
         public String toString() {
             return name;
@@ -42,13 +42,13 @@ class DocumentedDeletesIT {
 
     private static List<Example> examples() {
         return List.of(
-                new Example("sh", "sh", "LIMIT 500", "command -v mariadb", ""),
-                new Example("rails", "ruby", "in_batches", "require 'mysql2'; require 'active_record'", """
+                new Example("sh", "sh", "delete_loop.sh", "command -v mariadb", ""),
+                new Example("rails", "ruby", "delete_loop_rails.rb", "require 'mysql2'; require 'active_record'", """
     ActiveRecord::Base.establish_connection(
       adapter: "mysql2", host: "db1", username: "archiver", password: "secret", database: "shop")
     class Order < ActiveRecord::Base; end
     """),
-                new Example("django", "python", "django", "import pymysql, django.conf", """
+                new Example("django", "python", "delete_loop_django.py", "import pymysql, django.conf", """
     pymysql.install_as_MySQLdb()
     login = dict(host="db1", user="archiver", password="secret")
     django.conf.settings.configure(
@@ -59,6 +59,8 @@ class DocumentedDeletesIT {
         created = models.DateField()
         class Meta:
             app_label = db_table = "orders"
+    import sys, types
+    sys.modules["store.models"] = types.SimpleNamespace(Order=Order)
     Order.objects.count()  # Opens the connection that the test ends.
     """));
     }
@@ -120,14 +122,8 @@ class DocumentedDeletesIT {
     /** Returns the documented job, adapted to the test database. */
     private String job(Example example, String name) throws IOException {
         DatabaseAccount user = SharedTestCluster.cluster().rootUser();
-        String text = DocumentedCommandsIT.blocks().stream()
-                .filter(block ->
-                        block.page().equals("clients.md") && block.language().equals(example.language()))
-                .map(DocumentedCommandsIT.Block::text)
-                .filter(lines -> lines.contains(example.marker()))
-                .map(lines -> example.setup().isEmpty() ? lines : example.imports() + "\n" + example.setup() + lines)
-                .findFirst()
-                .orElseThrow();
+        String recipe = Recipes.read(example.recipe());
+        String text = example.setup().isEmpty() ? recipe : example.imports() + "\n" + example.setup() + recipe;
         String login = "mariadb -h%s -P%d -u%s -p%s -N %s"
                 .formatted(server.host(), server.port(), user.name(), user.password(), name);
         return text.replaceAll("host(=|: )\"db1\"", "host$1\"" + server.host() + "\", port$1" + server.port())

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the recipe "Ids from a file" of {@code docs/change.md}, with the rights that the manual names. */
+/** Runs {@code examples/recipes/delete_ids.sh}, with the rights that the script names. */
 @NeedsProgram({Program.POSTGRES, Program.PSQL})
 @Tag("slow")
 class DocumentedIdsIT {
@@ -58,11 +58,7 @@ class DocumentedIdsIT {
         lab.primary().execute("insert into orders select generate_series(1, 5) on conflict do nothing");
         Path folder = Files.createTempDirectory(directory, "use");
         Files.writeString(folder.resolve("ids.csv"), file);
-        String recipe = DocumentedCommandsIT.blocks().stream()
-                .filter(block -> block.text().contains("ids.csv"))
-                .findFirst()
-                .orElseThrow()
-                .text();
+        String recipe = Recipes.read("delete_ids.sh");
         String url = "postgresql://job:secret@%s:%d/%s"
                 .formatted(
                         lab.primary().host(),

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the recipes that load or write files: those of {@code docs/tools.md}, and the archive of {@code docs/move.md}. */
+/** Runs the scripts in {@code examples/recipes} that load a dump or a CSV file, or write an archive. */
 @NeedsProgram(Program.PYTHON)
 @Tag("slow")
 class DocumentedImportsIT {
@@ -66,12 +66,12 @@ class DocumentedImportsIT {
         try {
             List<String> output = runScript(
                     "mysql from_csv -e '" + CREATE_TABLE + "'",
-                    csvRecipe("LOAD DATA"),
-                    expectingFailure(csvRecipe("LOAD DATA"), "Duplicate entry"),
-                    dumpRecipe("mysqldump"),
+                    csvRecipe("csv_mysql.sh"),
+                    expectingFailure(csvRecipe("csv_mysql.sh"), "Duplicate entry"),
+                    dumpRecipe("dump_mysql.sh"),
                     // Regression: the second load dropped the table, with the row that the application had added.
                     "mysql from_dump -e \"insert into orders values (-1, '41', 'A')\"",
-                    expectingFailure(dumpRecipe("mysqldump"), "already exists"),
+                    expectingFailure(dumpRecipe("dump_mysql.sh"), "already exists"),
                     "mysql -N from_dump -e 'select count(*) from orders where hex(note) = upper(note_in_hex)'");
 
             assertThat(output).containsExactly("" + (ROWS + 1));
@@ -91,10 +91,10 @@ class DocumentedImportsIT {
             List<String> output = runScript(
                     exportLogin(lab),
                     "psql -c '" + CREATE_TABLE + "' from_csv",
-                    csvRecipe("COPY orders"),
-                    expectingFailure(csvRecipe("COPY orders"), "duplicate key"),
-                    dumpRecipe("pg_dump"),
-                    expectingFailure(dumpRecipe("pg_dump"), "already exists"),
+                    csvRecipe("csv_postgresql.sh"),
+                    expectingFailure(csvRecipe("csv_postgresql.sh"), "duplicate key"),
+                    dumpRecipe("dump_postgresql.sh"),
+                    expectingFailure(dumpRecipe("dump_postgresql.sh"), "already exists"),
                     "psql -Atc \"select count(*) from orders where convert_to(note, 'UTF8') = decode(note_in_hex, 'hex')\" from_dump");
 
             assertThat(output).endsWith("" + ROWS);
@@ -114,7 +114,7 @@ class DocumentedImportsIT {
                     "psql old_shop -c 'alter sequence orders_behind_seq restart 70; insert into orders default values'",
                     "psql shop -c 'create table orders (behind serial, ahead serial)'",
                     "psql shop -c 'alter sequence orders_ahead_seq restart 50; insert into orders default values'",
-                    findRecipe("--data-only"),
+                    Recipes.read("dump_rows_postgresql.sh"),
                     "psql shop -qAt -c 'insert into orders default values' -c 'select ahead, behind from orders order by 1'");
 
             assertThat(output).endsWith("1|70", "50|1", "51|71");
@@ -123,11 +123,11 @@ class DocumentedImportsIT {
 
     /** Regression: a second run at the same local time replaced the only copy of the first run's rows. */
     @ParameterizedTest
-    @ValueSource(strings = {"pg_dump", "mysqldump"})
-    void archiveRecipeStopsBeforeItOverwritesAFile(String dumpProgram) throws IOException {
+    @CsvSource({"archive_postgresql.sh, pg_dump", "archive_mysql.sh, mysqldump"})
+    void archiveRecipeStopsBeforeItOverwritesAFile(String recipe, String dumpProgram) throws IOException {
         String stubs = "date() { echo noon; }; freno() { :; }; psql() { echo emptied; }; mysql() { echo emptied; }\n"
                 + dumpProgram + "() { echo \"$ROWS\"; }\n";
-        Files.writeString(directory.resolve("archive.sh"), stubs + findRecipe("move.md", dumpProgram));
+        Files.writeString(directory.resolve("archive.sh"), stubs + Recipes.read(recipe));
 
         List<String> output =
                 runScript("ROWS=first sh archive.sh", "ROWS=second sh archive.sh || echo stopped", "cat orders-noon.*");
@@ -255,24 +255,12 @@ class DocumentedImportsIT {
                 .formatted(command, message);
     }
 
-    private static String csvRecipe(String marker) throws IOException {
-        return findRecipe(marker).replace("shop", "from_csv").replace("id,note", "id,note,note_in_hex");
+    private static String csvRecipe(String fileName) throws IOException {
+        return Recipes.read(fileName).replace("shop", "from_csv").replace("id,note", "id,note,note_in_hex");
     }
 
-    private static String dumpRecipe(String marker) throws IOException {
-        return findRecipe(marker).replace("old_shop", "from_csv").replace("shop", "from_dump");
-    }
-
-    private static String findRecipe(String marker) throws IOException {
-        return findRecipe("tools.md", marker);
-    }
-
-    private static String findRecipe(String page, String marker) throws IOException {
-        return DocumentedCommandsIT.blocks().stream()
-                .filter(block -> block.page().equals(page) && block.text().contains(marker))
-                .findFirst()
-                .orElseThrow()
-                .text();
+    private static String dumpRecipe(String fileName) throws IOException {
+        return Recipes.read(fileName).replace("old_shop", "from_csv").replace("shop", "from_dump");
     }
 
     private List<String> runScript(String... commands) throws IOException {

@@ -53,12 +53,9 @@ class DocumentedOutputTest {
             "README.md: $ freno change --database mysql://job@db1/shop \\", // ProgressPrinterTest
             "jobs.md: shop on db1 (PostgreSQL 17.5)", // the same
             "jobs.md: ID      STATE                               DONE   CHANGED  LEFT     BY           STATEMENT", // JobListPrinterTest
-            "pace.md: The job leaves 1 locked row of sessions for later. The lock is held by session 4711 (user anna,"
-                    + " application psql, idle in transaction, transaction open for 95 s).",
             "README.md: $ curl -s localhost:9777/check/archiver/mysql/main1", // ServeDatabaseIT
             "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // CheckContractTest
             "http.md: $ printf 'get freno/mysql/main1\\r\\nquit\\r\\n' | nc memcache1 11211",
-            "clients.md: freno: archiver must wait on main1: Threshold exceeded (replica-2:3306)",
             "migrating.md: backend freno",
             "rights.md: host  shop  freno  192.0.2.10/32  scram-sha-256");
 

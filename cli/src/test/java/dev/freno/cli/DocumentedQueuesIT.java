@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs the snippets for the Ruby gems that iterate over rows in {@code docs/queues.md}, and the PostgreSQL chunk of
+ * Runs the snippets in {@code examples/recipes/iterating_gems.rb}, and the PostgreSQL chunk of
  * {@code docs/clients.md}. Debian does not package these libraries, so stubs with the same methods stand in for them
  * and print their arguments. {@link QueueRecipesIT} runs the other recipes with the real frameworks.
  */
@@ -29,8 +29,8 @@ class DocumentedQueuesIT {
 
     private static List<String> blocks(String language, String word) throws IOException {
         return DocumentedCommandsIT.blocks().stream()
-                .filter(block -> List.of("queues.md", "clients.md").contains(block.page())
-                        && block.language().equals(language))
+                .filter(block ->
+                        block.page().equals("clients.md") && block.language().equals(language))
                 .map(DocumentedCommandsIT.Block::text)
                 .filter(text -> text.contains(word))
                 .toList();
@@ -55,11 +55,6 @@ class DocumentedQueuesIT {
     @ParameterizedTest
     @ValueSource(strings = {"behind", "fine"})
     void rubyGemSnippetsThrottleWhileTheStoreLags(String store) throws IOException {
-        List<String> lines = blocks("ruby", "PERMISSION").stream()
-                .filter(text -> !text.contains("Freno::Held"))
-                .toList();
-        assertThat(lines).hasSize(4);
-
         String job = """
             require_relative "freno"
 
@@ -81,7 +76,7 @@ class DocumentedQueuesIT {
             p HELD.map(&:call)
             Thread.new { process(orders) }.join(%d)
             """.formatted(
-                        String.join("\n", lines), store.equals("behind") ? 1 : Eventually.DEFAULT_TIMEOUT.toSeconds());
+                Recipes.read("iterating_gems.rb"), store.equals("behind") ? 1 : Eventually.DEFAULT_TIMEOUT.toSeconds());
 
         assertThat(printed("ruby", job, store))
                 .isEqualTo(store.equals("behind") ? List.of("[17, 17]") : List.of("[nil, nil]", "written"));

@@ -7,10 +7,13 @@ import dev.freno.lab.SharedTestCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs statements that the manual gives to {@code freno change} as plain SQL, on tables with rows that must stay. */
 @Tag("slow")
@@ -27,13 +30,21 @@ class DocumentedStatementsIT {
         server.execute("drop database recipes");
     }
 
+    private static List<String> nightlyPurges() throws IOException {
+        return List.of(
+                readCodeBlocks("nightly-purge.md"),
+                Recipes.read("purge-orders.service"),
+                Recipes.read("purge-orders.yaml"));
+    }
+
     /** Regression: with a MySQL address, the purge of orders older than 90 days also deleted much newer ones. */
-    @Test
-    void nightlyPurgesKeepTheLastNinetyDays() throws IOException {
+    @ParameterizedTest
+    @MethodSource("nightlyPurges")
+    void nightlyPurgeKeepsTheLastNinetyDays(String command) {
         server.execute("create table recipes.orders (created date)");
         server.execute("insert into recipes.orders values ('2026-09-01'), ('2026-09-02'), ('2026-11-10')");
 
-        for (String purge : findStatements("nightly-purge.md", "DELETE")) {
+        for (String purge : findStatements(command, "DELETE")) {
             server.execute(purge.replace("current_date", "date '2026-12-01'"));
         }
 
@@ -45,19 +56,25 @@ class DocumentedStatementsIT {
     void fillingATableTwiceAddsOnlyTheMissingRows() throws IOException {
         server.execute("create table recipes.users select seq as id, 'old' as mail from recipes.seq_1_to_3");
         server.execute("create table recipes.addresses select 1 as user_id, 'new' as mail");
-        String copy = findStatements("backfill.md", "INSERT").getFirst();
+        String copy = findStatements(readCodeBlocks("backfill.md"), "INSERT").getFirst();
 
         server.execute(copy, copy);
 
         assertThat(server.queryLong("select count(*) from recipes.addresses")).isEqualTo(3);
     }
 
-    /** Returns the quoted statements of a page that begin with a verb, with their tables in the test's database. */
-    private static List<String> findStatements(String page, String verb) throws IOException {
-        Pattern quoted = Pattern.compile("\"(" + verb + " [^\"]+)\"");
+    private static String readCodeBlocks(String page) throws IOException {
         return DocumentedCommandsIT.blocks().stream()
                 .filter(block -> block.page().equals(page))
-                .flatMap(block -> quoted.matcher(block.text()).results())
+                .map(DocumentedCommandsIT.Block::text)
+                .collect(Collectors.joining());
+    }
+
+    /** Returns the quoted statements that begin with a verb, with their tables in the test's database. */
+    private static List<String> findStatements(String commands, String verb) {
+        return Pattern.compile("\"(" + verb + " [^\"]+)\"")
+                .matcher(commands)
+                .results()
                 .map(match -> match.group(1).replaceAll("(FROM|INTO) ", "$1 recipes."))
                 .toList();
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs the recipes of {@code docs/queues.md} with the real frameworks, Redis, PostgreSQL and a node. Each program in
+ * Runs the queues' files in {@code examples/recipes}, and the job in {@code docs/queues.md}, with the real frameworks, Redis, PostgreSQL and a node. Each program in
  * {@code resources/queues} loads a recipe, enqueues numbered tasks, and prints a line for each task that it fetches or runs.
  */
 @Tag("slow")
@@ -51,31 +51,38 @@ class QueueRecipesIT {
 
     /** Each framework asks freno under its own name, and has its own Redis database. */
     enum Framework {
-        SIDEKIQ("Sidekiq", "sidekiq_worker.rb", "sidekiq -q bulk -c $WORKERS -r ./sidekiq_worker.rb"),
+        SIDEKIQ("sidekiq.rb", "sidekiq_worker.rb", "sidekiq -q bulk -c $WORKERS -r ./sidekiq_worker.rb"),
         WRITE_ONLY(
                 "A turn around the write alone",
                 "write_only_worker.rb",
                 "sidekiq -q bulk -c $WORKERS -r ./write_only_worker.rb"),
-        ACTIVE_JOB("Active Job", "active_job_worker.rb", "sidekiq -q bulk -c $WORKERS -r ./active_job_worker.rb"),
+        ACTIVE_JOB("active_job.rb", "active_job_worker.rb", "sidekiq -q bulk -c $WORKERS -r ./active_job_worker.rb"),
         /** Another Python on the PATH would not find the packages of Debian. */
-        CELERY("Celery", "celery_worker.py", "/usr/bin/python3 -m celery -A celery_worker worker -Q bulk -c $WORKERS"),
-        BULLMQ("BullMQ", "bullmq_worker.mjs", "node bullmq_worker.mjs"),
-        PG_BOSS("pg-boss", "pg_boss_worker.mjs", "node pg_boss_worker.mjs");
+        CELERY(
+                "celery_task.py",
+                "celery_worker.py",
+                "/usr/bin/python3 -m celery -A celery_worker worker -Q bulk -c $WORKERS"),
+        BULLMQ("bullmq.mjs", "bullmq_worker.mjs", "node bullmq_worker.mjs"),
+        PG_BOSS("pg_boss.mjs", "pg_boss_worker.mjs", "node pg_boss_worker.mjs");
 
-        private final String heading;
+        /** The recipe's file name, or its heading in the manual. */
+        private final String recipe;
+
         private final String program;
         private final String command;
 
-        Framework(String heading, String program, String command) {
-            this.heading = heading;
+        Framework(String recipe, String program, String command) {
+            this.recipe = recipe;
             this.program = program;
             this.command = command;
         }
 
-        /** Returns the first code block below the framework's heading. */
         String readRecipe() throws IOException {
+            if (this != WRITE_ONLY) {
+                return Recipes.read(recipe);
+            }
             String page = Files.readString(FrenoProcess.PROJECT.resolve("docs/queues.md"));
-            return page.substring(page.indexOf("# " + heading + "\n")).split("```\\w*\n")[1];
+            return page.substring(page.indexOf("# " + recipe + "\n")).split("```\\w*\n")[1];
         }
     }
 

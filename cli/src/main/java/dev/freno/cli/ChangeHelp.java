@@ -33,12 +33,14 @@ final class ChangeHelp {
 
             """;
 
-    /** The headings under which the help and the manual list the flags, in order. */
+    /** The headings under which the help lists the flags, in order. */
     enum FlagGroup {
         JOB("What to change", "--database --file --children-first --vacuum"),
         SAFETY("Guard against mistakes", "--dry-run --at-most"),
         TIME("When to stop", "--until --run-time"),
-        SPEED("How fast to go", "--max-lag --max-rate --gentle --replica --subscriber --ignore --ignore-replicas"),
+        SPEED(
+                "How fast to go",
+                "--max-lag --max-rate --max-busy --gentle --replica --subscriber --ignore --ignore-replicas"),
         OUTPUT("Output", "--quiet --json"),
         WITHOUT_SQL("Flags instead of a statement", "--delete-from --move-to --update --set --where"),
         SERVICE("With a freno service", "--freno --store --app --low-priority"),

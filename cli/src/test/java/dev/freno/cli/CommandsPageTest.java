@@ -96,7 +96,7 @@ class CommandsPageTest {
         String help = change.getUsageMessage(Help.Ansi.OFF);
         assertThat(help)
                 .containsSubsequence(
-                        "freno change --dry-run", "Usage:", "Rarely needed:", "Exit status:");
+                        "freno change --dry-run", "Usage:", "--max-busy", "Rarely needed:", "Exit status:");
         assertThat(change.getCommandSpec().options())
                 .filteredOn(option -> !option.hidden() && !option.usageHelp())
                 .allSatisfy(option -> assertThat(help).containsOnlyOnce("\n  " + option.longestName() + " "));

@@ -78,7 +78,8 @@ final class ReplicaDiscoveryFlags {
             names = "--capacity",
             paramLabel = "SESSIONS",
             description =
-                    "With --database: how many sessions the primary can serve at once. Jobs wait while that many are active.")
+                    "With --database: how many sessions the primary can serve at once; begin with the number of its cores."
+                            + " While that many are active, plain checks are refused, and jobs with turns slow down.")
     private @Nullable Integer capacity;
 
     @Option(

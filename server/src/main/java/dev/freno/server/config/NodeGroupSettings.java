@@ -23,9 +23,11 @@ public sealed interface NodeGroupSettings {
      * addresses may change.
      */
     public static boolean isLoopbackAddress(String host) {
+        // Each probe of a replica tests its source's name, and an exception for each name would be costly.
+        boolean mayBeLiteral = host.contains(":") || (!host.isEmpty() && Character.isDigit(host.charAt(0)));
         try {
             return host.equalsIgnoreCase("localhost")
-                    || InetAddress.ofLiteral(host).isLoopbackAddress();
+                    || (mayBeLiteral && InetAddress.ofLiteral(host).isLoopbackAddress());
         } catch (IllegalArgumentException e) {
             return false;
         }

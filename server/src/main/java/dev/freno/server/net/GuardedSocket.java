@@ -55,14 +55,22 @@ final class GuardedSocket extends TimeLimitedDatabaseSocket implements MySqlSess
     @Override
     protected boolean isPacketTooLarge(byte[] bytes, int offset, int count) throws IOException {
         boolean isTooLarge = false;
-        for (int i = offset; i < offset + count && !(isEncrypted && isGreeted); i++) {
-            isTooLarge |= exceedsPacketSizeLimit(bytes[i]);
+        int position = offset;
+        while (position < offset + count && !(isEncrypted && isGreeted)) {
+            if (isGreeted && packetBytes > 0) {
+                isTooLarge |= packetBytes > maxBytes;
+                int payloadBytes = Math.min(packetBytes, offset + count - position);
+                packetBytes -= payloadBytes;
+                position += payloadBytes;
+            } else {
+                isTooLarge |= exceedsPacketSizeLimit(bytes[position++]);
+            }
         }
         return isTooLarge;
     }
 
     /**
-     * Follows the MySQL packet boundaries one byte at a time, and returns whether the current packet exceeds the size
+     * Follows a packet header or the greeting one byte at a time, and returns whether the current packet exceeds the size
      * limit. A packet header has three bytes for the payload's length, and one for a sequence number.
      */
     private boolean exceedsPacketSizeLimit(byte next) throws IOException {
@@ -79,9 +87,7 @@ final class GuardedSocket extends TimeLimitedDatabaseSocket implements MySqlSess
             }
         } else {
             packetBytes--;
-            if (!isGreeted) {
-                inspectGreetingByte(next);
-            }
+            inspectGreetingByte(next);
         }
         return packetBytes > maxBytes;
     }

@@ -22,13 +22,16 @@ public record QueryResult(List<String> columns, List<@Nullable Object[]> rows, i
 
     public static final QueryResult EMPTY = new QueryResult(List.of(), List.of(), 0);
 
+    public QueryResult {
+        columns = ColumnNames.share(columns);
+    }
+
     /** Returns the index of the first of these column names that the result has, ignoring case; -1 if it has none. */
     public int columnIndex(String... names) {
         for (String name : names) {
-            for (int i = 0; i < columns.size(); i++) {
-                if (columns.get(i).equalsIgnoreCase(name)) {
-                    return i;
-                }
+            int index = ColumnNames.findColumn(columns, name);
+            if (index >= 0) {
+                return index;
             }
         }
         return -1;

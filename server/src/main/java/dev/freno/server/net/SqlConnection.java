@@ -132,7 +132,7 @@ public class SqlConnection implements AutoCloseable {
     /** Copies up to {@code maxRows} rows of a result set into a table, and counts all rows. */
     public static QueryResult readResultSet(ResultSet answer, int maxRows) throws SQLException {
         ResultSetMetaData metadata = answer.getMetaData();
-        List<String> columns = new ArrayList<>();
+        List<String> columns = new ArrayList<>(metadata.getColumnCount());
         for (int i = 1; i <= metadata.getColumnCount(); i++) {
             columns.add(metadata.getColumnLabel(i));
         }

@@ -26,11 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parsed result of {@code SHOW REPLICA STATUS}. Columns are found by name, because their names and order differ
  * between servers and versions. A multi-source replica has the lag of its worst channel.
- *
- * @param host the server's host name if it runs on another machine than freno, otherwise null. It replaces loopback
- *     addresses of sources
  */
-record ReplicationStatus(QueryResult table, @Nullable String host) {
+final class ReplicationStatus {
     private static final String REPLICA = "SHOW REPLICA STATUS";
     private static final String SLAVE = "SHOW SLAVE STATUS";
     private static final String ALL_REPLICAS = "SHOW ALL REPLICAS STATUS";
@@ -62,6 +59,21 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
     private static final String BINLOG_READ_ERROR = "fatal error 1236";
 
     private static final int MAX_SHOWN = 120;
+
+    private static final Pattern LEADING_SLASHES = Pattern.compile("^/+");
+
+    private final QueryResult table;
+    private final @Nullable String host;
+    private @Nullable List<SourceChannel> sources;
+
+    /**
+     * @param host the server's host name if it runs on another machine than freno, otherwise null. It replaces loopback
+     *     addresses of sources
+     */
+    ReplicationStatus(QueryResult table, @Nullable String host) {
+        this.table = table;
+        this.host = host;
+    }
 
     /** Creates the status of a server that runs on the same machine as freno. */
     ReplicationStatus(QueryResult table) {
@@ -97,12 +109,17 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
      * were never used if another channel is in use.
      */
     static ReplicationStatus of(QueryResult answer, @Nullable String host) {
-        List<@Nullable Object[]> all = answer.rows().stream()
-                .filter(row -> !new ChannelRow(answer, row).channelName().startsWith(GROUP_CHANNEL_PREFIX))
-                .toList();
-        List<@Nullable Object[]> used = all.stream()
-                .filter(row -> new ChannelRow(answer, row).wasChannelEverStarted())
-                .toList();
+        List<@Nullable Object[]> all = new ArrayList<>();
+        List<@Nullable Object[]> used = new ArrayList<>();
+        for (@Nullable Object[] row : answer.rows()) {
+            ChannelRow channel = new ChannelRow(answer, row);
+            if (!channel.channelName().startsWith(GROUP_CHANNEL_PREFIX)) {
+                all.add(row);
+                if (channel.wasChannelEverStarted()) {
+                    used.add(row);
+                }
+            }
+        }
         List<@Nullable Object[]> rows = used.isEmpty() ? all : used;
         return new ReplicationStatus(
                 new QueryResult(
@@ -127,18 +144,28 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
 
     /** Returns the replication source of each channel. */
     List<SourceChannel> sources() {
-        List<SourceChannel> sources = new ArrayList<>();
-        channels().forEach(channel -> {
+        if (sources == null) {
+            sources = parseSources();
+        }
+        return sources;
+    }
+
+    private List<SourceChannel> parseSources() {
+        List<SourceChannel> parsed = new ArrayList<>();
+        for (@Nullable Object[] row : table.rows()) {
+            ChannelRow channel = new ChannelRow(table, row);
             // Failover tools detach a replica by prefixing the source's host name with slashes. Remove the slashes,
             // because the replica still lags behind that source.
-            String named = channel.columnText("Source_Host", "Master_Host").replaceFirst("^/+", "");
+            String named = LEADING_SLASHES
+                    .matcher(channel.columnText("Source_Host", "Master_Host"))
+                    .replaceFirst("");
             String address = host != null && NodeGroupSettings.isLoopbackAddress(named) ? host : named;
             String port = channel.columnText("Source_Port", "Master_Port");
             String uuid = channel.columnText("Source_UUID", "Master_UUID");
             String number = channel.columnText("Source_Server_Id", "Master_Server_Id");
             String id = uuid.isEmpty() ? (number.equals("0") ? "" : number) : uuid;
             try {
-                sources.add(new SourceChannel(
+                parsed.add(new SourceChannel(
                         new InstanceKey(address, Integer.parseInt(port)),
                         channel.hasConnected() ? id : "",
                         channel.wasChannelEverStarted(),
@@ -146,8 +173,8 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
             } catch (IllegalArgumentException noHost) {
                 // Skip a channel that has no valid source address, such as the internal channels of Group Replication.
             }
-        });
-        return sources;
+        }
+        return List.copyOf(parsed);
     }
 
     /**
@@ -192,11 +219,13 @@ record ReplicationStatus(QueryResult table, @Nullable String host) {
 
     /** Returns a column's first non-empty value among the channels; empty if there is none. */
     String columnText(String... names) {
-        return channels()
-                .map(channel -> channel.columnText(names))
-                .filter(text -> !text.isEmpty())
-                .findFirst()
-                .orElse("");
+        for (@Nullable Object[] row : table.rows()) {
+            String text = new ChannelRow(table, row).columnText(names);
+            if (!text.isEmpty()) {
+                return text;
+            }
+        }
+        return "";
     }
 
     /**

@@ -46,7 +46,7 @@ final class ReplicationReader {
     private final ConnectedReplicasReader connectedReplicas;
     private boolean wasProbedAsPrimary;
     private @Nullable ClusterKind cluster;
-    private long clusterNanos;
+    private long clusterExpiresNanos;
 
     /**
      * The source addresses in the last replication status, which exclude the other members of a Galera cluster or
@@ -86,15 +86,16 @@ final class ReplicationReader {
 
     /**
      * Returns whether the server uses Galera, Group Replication or Aurora. A running server can join a replication
-     * group, so a server that uses none of them is queried again each second.
+     * group, so a server that uses none of them is queried again from time to time.
      */
     ClusterKind clusterKind() throws SQLException {
         long now = moments.now().nanos();
         ClusterKind cached = cluster;
-        if (cached == null || (cached == ClusterKind.NONE && now - clusterNanos >= FULL_STATUS_INTERVAL.toNanos())) {
-            cached = ClusterKind.detect(connection);
+        if (cached == null || now >= clusterExpiresNanos) {
+            ClusterKind.Detection detection = ClusterKind.detect(connection, now);
+            cached = detection.kind();
             cluster = cached;
-            clusterNanos = now;
+            clusterExpiresNanos = detection.expiresNanos();
         }
         return cached;
     }

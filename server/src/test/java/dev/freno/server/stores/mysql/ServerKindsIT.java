@@ -598,6 +598,32 @@ class ServerKindsIT {
         }
     }
 
+    /** Regression: each primary computed all its global variables once a second, although it could not join a cluster. */
+    @ParameterizedTest
+    @CsvSource({
+        "wsrep_provider, none, 2",
+        "wsrep_provider, libgalera_smm.so, 31",
+        "group_replication_group_name, '', 31"
+    })
+    void variablesAreReadEachSecondOnlyIfTheServerHasThePluginOfACluster(String variable, String value, int queries)
+            throws ServerException {
+        MovableMoments moments = new MovableMoments();
+        try (ScriptedMySqlServer server = ScriptedMySqlServer.of(
+                        "8.4.2",
+                        scriptBySubstring(Map.of(
+                                "SHOW", none("Source_Host"),
+                                "show global variables", row(List.of("n", "v"), variable, value))));
+                DatabaseSession session = openSession(server, moments)) {
+            for (int second = 0; second <= 30; second++) {
+                assertThat(session.readReplicationState().sources()).isEmpty();
+                moments.moveMonotonicClock(Duration.ofSeconds(1));
+            }
+            assertThat(server.queries())
+                    .filteredOn(sql -> sql.startsWith("show global variables"))
+                    .hasSize(queries);
+        }
+    }
+
     private static DatabaseSession openSession(ScriptedMySqlServer server) throws ServerException {
         return openSession(server, ProbedStore.MOMENTS);
     }

@@ -29,6 +29,8 @@ public final class MySqlConnection extends SqlConnection {
     private static final Pattern HIDES_TIMEOUT =
             Pattern.compile("\\b(sleep|benchmark)\\s*\\(", Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern IPV4_ADDRESS = Pattern.compile("[\\d.]+");
+
     private static final int STATEMENT_TIMEOUT_CODE = 1969;
 
     /** MySQL 8.0.24 and later send this error before they close a connection that has exceeded {@code wait_timeout}. */
@@ -74,7 +76,8 @@ public final class MySqlConnection extends SqlConnection {
 
     /** Returns the name under which the process list shows the sessions of this connection's account. */
     public String readUserName() throws SQLException {
-        return readUserAndHost().replaceFirst("@[^@]*$", "");
+        String account = readUserAndHost();
+        return account.contains("@") ? account.substring(0, account.lastIndexOf('@')) : account;
     }
 
     private String readUserAndHost() throws SQLException {
@@ -144,8 +147,9 @@ public final class MySqlConnection extends SqlConnection {
         if (!sessionId.server().contains(":" + socket.getPort() + ":")) {
             return true;
         }
-        String client = readUserAndHost().replaceFirst("^.*@", "");
-        return client.matches("[\\d.]+")
+        String account = readUserAndHost();
+        String client = account.substring(account.lastIndexOf('@') + 1);
+        return IPV4_ADDRESS.matcher(client).matches()
                 && !client.equals(socket.getLocalAddress().getHostAddress());
     }
 

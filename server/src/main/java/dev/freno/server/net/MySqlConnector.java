@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens a node's sessions on MySQL servers through {@link MySqlSessions}, and limits the time and size of each response.
  *
- * <p>Immutable and thread-safe. Each step blocks for at most the time limit, except for name resolution and the login.
+ * <p>Thread-safe. Each step blocks for at most the time limit, except for name resolution and the login.
  */
 public final class MySqlConnector {
     private final Account account;
@@ -24,6 +24,7 @@ public final class MySqlConnector {
     private final int maxAnswerBytes;
     private final TimeSource moments;
     private final ServerLoginProvider logins;
+    private final MySqlDriverOptions driverOptions = new MySqlDriverOptions();
 
     /**
      * A MySQL account, with the settings of its sessions.
@@ -88,7 +89,7 @@ public final class MySqlConnector {
                 host, logins.loginFor(host), account.schema(), sessionOptions(), Duration.ofMillis(timeoutMillis()));
         GuardedSocket socket = request.connect(() -> new GuardedSocket(moments, limit, maxAnswerBytes));
         socket.setLoginTimeout(request.login().timeout());
-        Connection jdbcConnection = MySqlSessions.logIn(request, socket, !withoutStatements);
+        Connection jdbcConnection = MySqlSessions.logIn(request, socket, !withoutStatements, driverOptions);
         try {
             MySqlConnection connection = new MySqlConnection(jdbcConnection, socket, socket.getInetAddress());
             if (!withoutStatements) {

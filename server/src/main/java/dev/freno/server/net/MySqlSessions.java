@@ -1,5 +1,6 @@
 package dev.freno.server.net;
 
+import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.TlsSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
@@ -24,7 +26,6 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.Configuration;
-import org.mariadb.jdbc.Driver;
 import org.mariadb.jdbc.HostAddress;
 import org.mariadb.jdbc.client.DataType;
 import org.mariadb.jdbc.client.impl.StandardClient;
@@ -54,7 +55,10 @@ public final class MySqlSessions {
     private static final String CLEAR_TEXT_PLUGINS = "," + CLEAR_PASSWORD_PLUGIN + "," + PAM_PLUGIN;
     private static final String TLS_PLUGIN = "freno";
 
-    /** The driver option that carries a {@link SessionState} to the classes that the driver instantiates by name. */
+    /** The login that this thread is performing, for the classes that the driver instantiates by name. */
+    private static final ScopedValue<SessionState> LOGIN = ScopedValue.newInstance();
+
+    /** The driver option that keeps a job's {@link SessionState} after the login, for cancelling its statements. */
     private static final String STATE_OPTION = "freno.session";
 
     static {
@@ -73,8 +77,7 @@ public final class MySqlSessions {
     /** @param unusedSocket the connected socket, until the driver has taken it */
     private record SessionState(SessionRequest request, Socket socket, AtomicReference<@Nullable Socket> unusedSocket) {
         static SessionState of(Configuration options) {
-            return (SessionState)
-                    Objects.requireNonNull(options.nonMappedOptions().get(STATE_OPTION));
+            return options.nonMappedOptions().get(STATE_OPTION) instanceof SessionState kept ? kept : LOGIN.get();
         }
 
         /** The driver writes each option into a URL. The generated method of a record would take 25 ms to link. */
@@ -93,16 +96,19 @@ public final class MySqlSessions {
      * @throws SQLException if the server was reached, but the login failed
      */
     public static Connection open(SessionRequest request) throws IOException, SQLException {
-        return logIn(request, request.connect(UnlimitedSocket::new), true);
+        return logIn(request, request.connect(UnlimitedSocket::new), true, null);
     }
 
     /**
      * Logs in on a connected socket, and closes that socket if the login fails.
      *
      * @param setsUpSession whether the driver may send its initial statements
+     * @param sharedOptions the options of a node's earlier logins; null for a job. A node's session gets small buffers, and
+     *     the driver cannot cancel its statements
      */
     static <S extends DatabaseSocket & GreetingReplay> Connection logIn(
-            SessionRequest request, S socket, boolean setsUpSession) throws SQLException {
+            SessionRequest request, S socket, boolean setsUpSession, @Nullable MySqlDriverOptions sharedOptions)
+            throws SQLException {
         try {
             // The greeting decides about TLS on the same connection, because MySQL blocks a host after too many
             // aborted handshakes.
@@ -111,9 +117,16 @@ public final class MySqlSessions {
             LoginTls tls = request.login().tls();
             TlsSettings.Mode mode = tls.isOptional() && !greeting.offersTls() ? TlsSettings.Mode.DISABLED : tls.mode();
             socket.replayGreeting(greeting, mode != TlsSettings.Mode.DISABLED);
-            Configuration options = buildConfiguration(request, socket, greeting, mode);
+            SessionState state = new SessionState(request, socket, new AtomicReference<>(socket));
+            Configuration options = parseOptions(buildOptions(request, greeting, mode), state, sharedOptions);
             refuseClearPasswordInGreeting(greeting, options, tls);
-            Connection connection = setsUpSession ? Driver.connect(options) : connectWithoutSetup(options);
+            ClosableLock lock = new ClosableLock();
+            StandardClient client = ScopedValue.where(LOGIN, state)
+                    .call(() -> new StandardClient(options, toHostAddress(request.server()), lock, !setsUpSession));
+            if (sharedOptions != null) {
+                MySqlDriverBuffers.shrink(client);
+            }
+            Connection connection = new org.mariadb.jdbc.Connection(options, lock, client);
             connection.setNetworkTimeout(
                     Runnable::run, Integer.parseInt(request.buildDriverOptions().getProperty("socketTimeout", "0")));
             socket.markLoggedIn();
@@ -143,7 +156,7 @@ public final class MySqlSessions {
     public static void loadDriverClasses() {
         try {
             var _ = Configuration.parse("jdbc:mariadb://localhost/");
-            for (Class<?> type : List.of(Driver.class, DataType.class, StandardClient.class)) {
+            for (Class<?> type : List.of(DataType.class, StandardClient.class)) {
                 Class.forName(type.getName());
             }
         } catch (SQLException | ClassNotFoundException impossible) {
@@ -161,14 +174,22 @@ public final class MySqlSessions {
         return advice < 0 ? refused : new SQLException(message.substring(0, advice), refused.getSQLState());
     }
 
-    private static Connection connectWithoutSetup(Configuration options) throws SQLException {
-        ClosableLock lock = new ClosableLock();
-        return new org.mariadb.jdbc.Connection(
-                options, lock, new StandardClient(options, options.addresses().getFirst(), lock, true));
+    private static HostAddress toHostAddress(InstanceKey server) {
+        return HostAddress.from(server.host().toLowerCase(Locale.ROOT), server.port(), true);
     }
 
-    private static Configuration buildConfiguration(
-            SessionRequest request, Socket socket, MySqlGreeting greeting, TlsSettings.Mode mode) throws SQLException {
+    private static Configuration parseOptions(
+            Properties options, SessionState state, @Nullable MySqlDriverOptions sharedOptions) throws SQLException {
+        if (sharedOptions != null) {
+            return sharedOptions.parse(options);
+        }
+        options.put(STATE_OPTION, state);
+        InstanceKey server = state.request().server();
+        return Configuration.parse(
+                "jdbc:mariadb://address=(host=" + server.host() + ")(port=" + server.port() + ")/", options);
+    }
+
+    private static Properties buildOptions(SessionRequest request, MySqlGreeting greeting, TlsSettings.Mode mode) {
         Properties options = request.buildDriverOptions();
         restrictPlugins(options, allowsClearText(request.login(), greeting, mode), mode);
         // The driver's connectTimeout would also count this process's own time, and a JVM with little CPU needs seconds
@@ -191,10 +212,7 @@ public final class MySqlSessions {
         if (!request.database().isEmpty()) {
             options.setProperty("database", request.database());
         }
-        options.put(STATE_OPTION, new SessionState(request, socket, new AtomicReference<>(socket)));
-        String address = "address=(host=" + request.server().host() + ")(port="
-                + request.server().port() + ")";
-        return Configuration.parse("jdbc:mariadb://" + address + "/", options);
+        return options;
     }
 
     /** Sets the plugins that a server may request. Without TLS, the user's own list cannot add a clear-text plugin. */

@@ -75,7 +75,7 @@ class MySqlSessionsTest {
                     Duration.ofMinutes(1));
             SlowClientSocket socket = new SlowClientSocket();
 
-            try (Connection _ = MySqlSessions.logIn(request, request.connect(() -> socket), false)) {
+            try (Connection _ = MySqlSessions.logIn(request, request.connect(() -> socket), false, null)) {
                 assertThat(socket.readTimeouts.removeLast()).isEqualTo(timeoutAfterLogin);
                 assertThat(socket.readTimeouts).containsOnly(5);
             }

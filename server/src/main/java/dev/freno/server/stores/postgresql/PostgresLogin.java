@@ -142,6 +142,9 @@ final class PostgresLogin {
         // Limit the size of a result in the driver, which checks it before allocating memory for a row. The socket's
         // own size limit would apply too late.
         options.put("maxResultBuffer", Integer.toString(MAX_ANSWER_BYTES));
+        // A node keeps thousands of connections. The driver's default is 8 kB, and most probes are far shorter than
+        // this.
+        options.put("maxSendBufferSize", "2048");
         return options;
     }
 

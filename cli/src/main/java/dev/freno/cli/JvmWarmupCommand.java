@@ -18,6 +18,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ final class JvmWarmupCommand implements Callable<Integer> {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
     private static final List<String> PATHS = List.of(
             "/check/train/mysql/train",
+            "/check/train/mysql/probed?wait=2s",
             "/check-read/train/mysql/train/1",
             "/throttle-app/train/ttl/1/ratio/0.5",
             "/throttled-apps",
@@ -54,14 +56,22 @@ final class JvmWarmupCommand implements Callable<Integer> {
     private List<String> rehearsal = List.of();
 
     @Override
-    public Integer call() throws IOException, InterruptedException, StartException {
+    public Integer call() throws IOException, InterruptedException, StartException, GeneralSecurityException {
         LogLevels.logErrorsOnly();
+        try (RehearsalServer database = new RehearsalServer()) {
+            return runNode(database);
+        }
+    }
+
+    /** One store has no server. The other one has a stand-in, so that the classes of logins and probes are archived. */
+    private int runNode(RehearsalServer database) throws IOException, InterruptedException, StartException {
         Path file = Files.writeString(directory.resolve("freno.conf.json"), """
             {"ListenPort": 0, "RaftBind": "127.0.0.1:%d", "RaftDataDir": "%s", "GroupSecret": "%s",
              "Stores": {"MySQL": {"User": "train", "Password": "train", "ThrottleThreshold": 1,
-               "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:1"]}}}}}}
+               "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:1"]}},
+                 "probed": {"TLS": {"Mode": "required"}, "StaticHostsSettings": {"Hosts": ["%s"]}}}}}}
             """.formatted(
-                findFreePort(), directory.resolve("raft"), GroupSecret.random().reveal()));
+                findFreePort(), directory.resolve("raft"), GroupSecret.random().reveal(), database.address()));
         if (!(ConfigLoader.load(ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)
                 instanceof ConfigResult.Loaded loaded)) {
             throw new IllegalStateException("the configuration for this is wrong");

@@ -18,7 +18,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 
 /**
- * A stand-in for MariaDB on the loopback interface, with which {@link ChangeRehearsal} gets past the TLS handshake and
+ * A stand-in for MariaDB on the loopback interface, with which the training runs get past the TLS handshake and
  * the login. The stand-in has no tables. All server variables are 0, except for the isolation level.
  */
 final class RehearsalServer implements AutoCloseable {
@@ -39,8 +39,12 @@ final class RehearsalServer implements AutoCloseable {
         Thread.ofPlatform().daemon().start(this::acceptSessions);
     }
 
+    String address() {
+        return "127.0.0.1:" + listener.getLocalPort();
+    }
+
     String databaseUrl() {
-        return "mysql://train@127.0.0.1:" + listener.getLocalPort() + "/train?protocol=tcp&ssl-mode=REQUIRED";
+        return "mysql://train@" + address() + "/train?protocol=tcp&ssl-mode=REQUIRED";
     }
 
     private void acceptSessions() {

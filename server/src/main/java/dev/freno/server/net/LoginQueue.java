@@ -73,14 +73,4 @@ public final class LoginQueue {
             lock.unlock();
         }
     }
-
-    /** Returns the number of free login slots, which is negative if more logins are running than the limit allows. */
-    int freeSlots() {
-        lock.lock();
-        try {
-            return slots - taken;
-        } finally {
-            lock.unlock();
-        }
-    }
 }

@@ -7,12 +7,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LoginQueueTest {
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
-    private final LoginQueue queue = new LoginQueue(Duration.ZERO);
+    private final LoginQueue queue = new LoginQueue(Duration.ofDays(1));
 
     private TimeLimitedDatabaseSocket connect(ServerSocket server) {
         TimeLimitedDatabaseSocket socket = new TimeLimitedDatabaseSocket(() -> new Moment(0, 0), LIMIT, 1);
@@ -26,32 +29,63 @@ class LoginQueueTest {
         return socket;
     }
 
+    /** Takes slots until a login has to wait, and returns their number. */
+    private int takeFreeSlots() throws InterruptedException {
+        AtomicInteger taken = new AtomicInteger();
+        Thread logins = Thread.ofPlatform().start(() -> {
+            for (queue.acquireSlot(); !Thread.currentThread().isInterrupted(); queue.acquireSlot()) {
+                taken.incrementAndGet();
+            }
+        });
+        while (logins.getState() != Thread.State.TIMED_WAITING) {
+            Thread.yield();
+        }
+        logins.interrupt();
+        logins.join();
+        return taken.get();
+    }
+
     /** Regression: when a node started with a thousand stores, half of the logins timed out and were repeated. */
-    @Test
-    void socketHoldsALoginSlotUntilItIsLoggedInOrClosed() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            TimeLimitedDatabaseSocket first = connect(server);
-            TimeLimitedDatabaseSocket second = connect(server);
-            assertThat(queue.freeSlots()).isEqualTo(LoginQueue.MAX_SLOTS - 2);
-            first.markLoggedIn();
-            first.close();
-            assertThat(queue.freeSlots()).as("a place is given back once").isEqualTo(LoginQueue.MAX_SLOTS - 1);
-            second.close();
-            assertThat(queue.freeSlots()).isEqualTo(LoginQueue.MAX_SLOTS);
+    @ParameterizedTest
+    @CsvSource({"false, false, 2", "true, false, 1", "false, true, 1", "true, true, 1"})
+    void socketHoldsALoginSlotUntilItIsLoggedInOrClosed(boolean logsIn, boolean closes, int heldSlots)
+            throws IOException, InterruptedException {
+        try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                TimeLimitedDatabaseSocket first = connect(server);
+                TimeLimitedDatabaseSocket _ = connect(server)) {
+            if (logsIn) {
+                first.markLoggedIn();
+            }
+            if (closes) {
+                close(first);
+            }
+            assertThat(takeFreeSlots()).isEqualTo(LoginQueue.MAX_SLOTS - heldSlots);
+        }
+    }
+
+    private static void close(TimeLimitedDatabaseSocket socket) {
+        socket.close();
+    }
+
+    private void logIn(int count, boolean timesOut) {
+        for (int i = 0; i < count; i++) {
+            queue.acquireSlot();
+            queue.releaseSlot(timesOut);
         }
     }
 
     @Test
-    void slowLoginsShrinkTheSlotCountAndTimelyLoginsRestoreIt() {
-        for (int i = 0; i < 10; i++) {
-            queue.acquireSlot();
-            queue.releaseSlot(true);
-        }
-        assertThat(queue.freeSlots()).isEqualTo(LoginQueue.MIN_SLOTS);
-        for (int i = 0; i < LoginQueue.MAX_SLOTS; i++) {
-            queue.acquireSlot();
-            queue.releaseSlot(false);
-        }
-        assertThat(queue.freeSlots()).isEqualTo(LoginQueue.MAX_SLOTS);
+    void slowLoginsShrinkTheSlotCount() throws InterruptedException {
+        logIn(10, true);
+
+        assertThat(takeFreeSlots()).isEqualTo(LoginQueue.MIN_SLOTS);
+    }
+
+    @Test
+    void timelyLoginsRestoreTheSlotCount() throws InterruptedException {
+        logIn(10, true);
+        logIn(LoginQueue.MAX_SLOTS, false);
+
+        assertThat(takeFreeSlots()).isEqualTo(LoginQueue.MAX_SLOTS);
     }
 }

@@ -12,6 +12,7 @@ import dev.freno.cli.terminal.WordWrap;
 import dev.freno.server.config.TextSanitizer;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -68,6 +69,7 @@ final class ManyStoresPrinter {
             out.println();
         }
         describeHealthyStores().forEach(out::println);
+        describeDormantStores().forEach(out::println);
         String status = FrenoCommand.programName() + " status";
         out.println("One store: " + status + " --store NAME. All stores: " + status + " --hosts");
     }
@@ -118,7 +120,7 @@ final class ManyStoresPrinter {
                     case OVERLOADED_PRIMARY, OTHER_PROBLEM_OF_PRIMARY -> "Primary of " + name;
                     case WARNING -> name;
                 };
-        return subject + ": " + problem.text();
+        return subject + ": " + node.appendAge(problem.text(), problem.store());
     }
 
     private static String describeCount(Kind kind, int stores) {
@@ -162,6 +164,27 @@ final class ManyStoresPrinter {
                 .map(store -> ". The highest load is " + store.formatLoad() + ", on " + store.name())
                 .orElse("");
         return wrap(subject + state + highestLoad, "");
+    }
+
+    /** Returns the line about the stores whose verdict is old or missing, because no app asks them. */
+    private List<String> describeDormantStores() {
+        List<StoreStatusView> stores = node.stores();
+        List<Long> probeTimes = stores.stream()
+                .map(store -> store.status().probedAtMillis())
+                .filter(Objects::nonNull)
+                .toList();
+        long notProbed = stores.stream().filter(StoreStatusView::isNotProbedYet).count();
+        List<String> parts = new ArrayList<>();
+        if (!probeTimes.isEmpty()) {
+            parts.add("last probed up to " + node.formatAge(Collections.min(probeTimes)) + " ago");
+        }
+        if (notProbed > 0) {
+            parts.add(notProbed + " not probed yet");
+        }
+        long dormant = probeTimes.size() + notProbed;
+        return dormant == 0
+                ? List.of()
+                : wrap("No app asks " + dormant + " of the stores: " + String.join(", and ", parts), "");
     }
 
     /** A store without a value counts as the worst. */

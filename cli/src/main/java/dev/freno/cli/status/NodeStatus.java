@@ -16,6 +16,7 @@ import dev.freno.server.responses.PauseEntry;
 import dev.freno.server.responses.PrimaryStatus;
 import dev.freno.server.responses.StoreStatus;
 import dev.freno.server.responses.StoreStatus.HostStatusRow;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -66,7 +67,7 @@ public final class NodeStatus {
     /** Returns the stores sorted by name, with those that refuse writes first. */
     public List<StoreStatusView> stores() {
         List<StoreStatusView> all = new ArrayList<>(stores.values());
-        all.sort(Comparator.comparing(StoreStatusView::acceptsWrites));
+        all.sort(Comparator.comparing(store -> !store.refusesWrites()));
         return all;
     }
 
@@ -96,8 +97,39 @@ public final class NodeStatus {
         if (store.acceptsWrites()) {
             return hasLeader() ? "accepts" : "no leader";
         }
+        if (store.isNotProbedYet()) {
+            return "unknown";
+        }
         Long since = store.status.refusingSinceMillis();
         return "refuses" + (since == null ? "" : ", " + DurationText.formatDuration(nowMillis - since));
+    }
+
+    /** Returns the column BECAUSE OF: why the store refuses writes, and how old the verdict of a dormant store is. */
+    String describeCauseAndAge(StoreStatusView store) {
+        return store.isNotProbedYet() ? "not probed yet" : appendAge(store.describeRefusalCause(), store);
+    }
+
+    /** Adds the age of the last probe to a text about a dormant store, whose values can be a minute old. */
+    String appendAge(String text, StoreStatusView store) {
+        Long probedAt = store.status.probedAtMillis();
+        if (probedAt == null) {
+            return text;
+        }
+        return (text.isEmpty() ? "" : text + "; ") + "last probed " + formatAge(probedAt) + " ago";
+    }
+
+    String formatAge(long epochMillis) {
+        return DurationText.formatDuration(Math.max(1, Math.ceilDiv(nowMillis - epochMillis, 1_000)) * 1_000);
+    }
+
+    /** Returns a sentence without a full stop if the node's probes are late, or else an empty string. */
+    String describeLateProbes() {
+        Long delay = node.probeDelayMillis();
+        return delay == null
+                ? ""
+                : "The freno node " + Objects.requireNonNullElse(node.leader(), node.name())
+                        + " lacks CPU: its probes are " + DurationText.formatInOneUnit(Duration.ofMillis(delay))
+                        + " late";
     }
 
     /** Returns a clause such as "main1 has refused writes for 6 s", about a store that refuses writes. */
@@ -140,7 +172,9 @@ public final class NodeStatus {
 
     private String describeStores() {
         long refusing =
-                stores.values().stream().filter(store -> !store.acceptsWrites()).count();
+                stores.values().stream().filter(StoreStatusView::refusesWrites).count();
+        long notProbed =
+                stores.values().stream().filter(StoreStatusView::isNotProbedYet).count();
         int count = stores.size();
         if (!hasLeader()) {
             return node.noLeaderSinceMillis() != null
@@ -149,6 +183,10 @@ public final class NodeStatus {
         }
         if (count == 0) {
             return "There are no stores";
+        }
+        if (refusing == 0 && notProbed > 0) {
+            return "No store refuses writes, but " + notProbed + " of " + count + (notProbed == 1 ? " has" : " have")
+                    + " not been probed yet";
         }
         if (count == 1) {
             return stores.firstEntry().getValue().name() + (refusing == 1 ? " refuses writes" : " accepts writes");
@@ -265,6 +303,17 @@ public final class NodeStatus {
             return status.reason().equals("OK");
         }
 
+        /** After a start, a store that no app asks can wait a minute for its first probe. That is no refusal. */
+        boolean isNotProbedYet() {
+            return status.isDormant()
+                    && status.probedAtMillis() == null
+                    && status.reason().equals("NOT_COLLECTED_YET");
+        }
+
+        boolean refusesWrites() {
+            return !acceptsWrites() && !isNotProbedYet();
+        }
+
         /**
          * Whether the store's metric has fallen back below its threshold, but must stay there for longer before writes
          * are allowed.
@@ -378,6 +427,9 @@ public final class NodeStatus {
         String describeInOneSentence() {
             if (acceptsWrites()) {
                 return name() + " accepts writes.";
+            }
+            if (isNotProbedYet()) {
+                return name() + " has not been probed yet.";
             }
             return name() + " refuses writes: " + (isAboveThreshold() ? describeValue() : describeRefusalCause()) + ".";
         }

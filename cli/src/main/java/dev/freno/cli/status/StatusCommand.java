@@ -9,6 +9,7 @@ import dev.freno.cli.terminal.DisplayFormat;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.WindowSize;
 import dev.freno.cli.terminal.WordWrap;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.server.config.TextSanitizer;
 import dev.freno.server.net.JsonFields;
 import dev.freno.server.responses.AppAtWork;
@@ -143,6 +144,7 @@ public final class StatusCommand extends AnswerPrintingCommand {
     /** Prints the headline, the node's warnings and the rules. */
     private void printHead(List<AppAtWork> allApps, PrintWriter out) {
         printSentence(nodeStatus.summaryLine() + AppsAtWorkPrinter.summarizePacingByPrimary(allApps), out);
+        printLateProbes(out);
         String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configReloadStatus());
         if (!reloadWarning.isEmpty()) {
             printSentence(reloadWarning, out);
@@ -157,6 +159,18 @@ public final class StatusCommand extends AnswerPrintingCommand {
         }
     }
 
+    private void printLateProbes(PrintWriter out) {
+        String lateProbes = nodeStatus.describeLateProbes();
+        if (lateProbes.isEmpty()) {
+            return;
+        }
+        // A store that refuses writes because of the delay has the remedy as its hint, which is printed further down.
+        String remedy = KnownProblem.NODE_LACKS_CPU.remedy().replaceFirst("\\.$", "");
+        boolean isRemedyBelow = selectStores().stream()
+                .anyMatch(store -> remedy.equals(store.status().hint()));
+        printSentence(isRemedyBelow ? lateProbes : lateProbes + ". " + remedy, out);
+    }
+
     private void printEachStore(List<NodeStatus.StoreStatusView> stores, PrintWriter out) {
         Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "THRESHOLD", "BECAUSE OF");
         for (NodeStatus.StoreStatusView store : stores) {
@@ -166,7 +180,7 @@ public final class StatusCommand extends AnswerPrintingCommand {
                     store.formatLoad(),
                     store.formatValue(),
                     store.formatThreshold(),
-                    store.describeRefusalCause());
+                    nodeStatus.describeCauseAndAge(store));
         }
         out.println();
         table.printWithin(WindowSize.currentColumns(), out);

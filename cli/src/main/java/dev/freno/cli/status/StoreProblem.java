@@ -29,9 +29,12 @@ record StoreProblem(Kind kind, StoreStatusView store, String text, String advice
 
     /** Returns the problems of a store, or an empty list for a healthy store. */
     static List<StoreProblem> findIn(StoreStatusView store) {
+        if (store.isNotProbedYet()) {
+            return List.of();
+        }
         List<StoreProblem> problems = new ArrayList<>();
         String hint = DisplayFormat.nullToEmpty(store.status().hint());
-        if (!store.acceptsWrites()) {
+        if (store.refusesWrites()) {
             problems.add(new StoreProblem(Kind.REFUSAL, store, store.describeRefusalWithValue(), hint));
         } else if (!hint.isEmpty()) {
             problems.add(new StoreProblem(Kind.WARNING, store, hint, ""));

@@ -116,7 +116,7 @@ public final class WatchCommand extends NodeCommand {
                     String waiting = store.describeWaitingApps().isEmpty()
                             ? ""
                             : " Waiting: " + store.describeWaitingApps() + ".";
-                    String state = store.acceptsWrites() + waiting;
+                    String state = store.acceptsWrites() + " " + store.refusesWrites() + waiting;
                     if (!state.equals(lastPrinted.put(store.name(), state))) {
                         terminal.printLine(DisplayFormat.localTime(nodeStatus.nowMillis()) + "  "
                                 + store.describeInOneSentence() + waiting);
@@ -148,6 +148,9 @@ public final class WatchCommand extends NodeCommand {
                             ? terminal.colourize(Colour.BOLD, nodeStatus.summaryLine()) + "  "
                                     + terminal.colourize(Colour.GREY, DisplayFormat.localTime(nodeStatus.nowMillis()))
                             : terminal.colourize(Colour.YELLOW, staleNotice));
+            if (!nodeStatus.describeLateProbes().isEmpty()) {
+                lines.add(terminal.colourize(Colour.YELLOW, nodeStatus.describeLateProbes()));
+            }
             String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configReloadStatus());
             if (!reloadWarning.isEmpty()) {
                 lines.add(terminal.colourize(Colour.YELLOW, reloadWarning));
@@ -192,12 +195,13 @@ public final class WatchCommand extends NodeCommand {
                         store.drawLoadChart(CHART_COLUMNS),
                         store.formatLoad(),
                         store.describeWaitingApps(),
-                        showsCause ? store.describeRefusalCause() : "");
+                        showsCause ? nodeStatus.describeCauseAndAge(store) : "");
             }
             List<String> lines = new ArrayList<>(table.lines());
             lines.set(0, terminal.colourize(Colour.GREY, lines.getFirst()));
+            List<NodeStatus.StoreStatusView> stores = nodeStatus.stores();
             for (int i = 1; i < lines.size(); i++) {
-                if (!nodeStatus.stores().get(i - 1).acceptsWrites()) {
+                if (stores.get(i - 1).refusesWrites()) {
                     lines.set(i, terminal.colourize(Colour.RED, lines.get(i)));
                 }
             }

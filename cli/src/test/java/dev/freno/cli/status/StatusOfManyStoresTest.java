@@ -129,6 +129,18 @@ class StatusOfManyStoresTest {
     }
 
     @Test
+    void dormantStoresShowTheAgeOfTheirVerdictAndAreNotInTrouble() {
+        IntFunction<String> fields = store -> "\"Dormant\": true, "
+                + (store > 300 ? "\"Reason\": \"NOT_COLLECTED_YET\"" : "\"ProbedAt\": 60000, " + HEALTHY);
+
+        assertThat(runStatus(fields))
+                .startsWith("No store refuses writes, but 100 of 400 have not been probed yet.")
+                .contains("300 stores accept writes", "last probed up to 40 s ago");
+        assertThat(runStatus(fields, "--store", "shard1")).containsPattern("accepts .* last probed 40 s ago");
+        assertThat(runStatus(fields, "--store", "shard400")).containsPattern("unknown .* not probed yet");
+    }
+
+    @Test
     void summaryDoesNotMakeTheNodesReadTheHistoryOfAllStores() {
         try (FakeFreno node = startNode(_ -> HEALTHY)) {
             CommandNode.runWithoutServer("status", "--server", node.url());

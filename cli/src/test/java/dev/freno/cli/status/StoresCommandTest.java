@@ -93,6 +93,18 @@ class StoresCommandTest {
         }
     }
 
+    /** Regression: a node that lacked CPU blamed the databases. A follower reports the delay of its leader. */
+    @Test
+    void statusNamesTheNodeWhoseProbesAreLate() {
+        try (FakeFreno node = FakeFreno.ofThisImplementation().respondWith("/now", """
+                {"You": {}, "Node": "b", "Leader": "a", "ProbeDelayMillis": 400,
+                 "Stores": [{"Name": "mysql/main1", "Reason": "OK"}]}""")) {
+            assertThat(CommandNode.runWithoutServer("status", "--server", node.url())
+                            .out())
+                    .contains("The freno node a lacks CPU: its probes are 400 ms late. Give");
+        }
+    }
+
     /** "No hosts found" alone does not show which host discovery has failed. */
     @Test
     void statusShowsTheDiscoveryErrorOfAStoreWithoutHosts() {

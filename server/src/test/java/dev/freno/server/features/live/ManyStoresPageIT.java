@@ -117,6 +117,33 @@ class ManyStoresPageIT {
         browser.saveScreenshot("many-stores");
     }
 
+    @Test
+    void bannerNamesTheNodeForAsLongAsItsProbesAreLate() {
+        IntFunction<String> healthy = _ -> "\"Reason\": \"OK\", \"Value\": 0.1";
+        setSnapshot("\"ProbeDelayMillis\": 400,", healthy);
+        open("");
+        browser.awaitText("#banner", "n1 lacks CPU: its probes are 0.4");
+
+        setSnapshot("\"Warnings\": [\"Something else\"],", healthy);
+        browser.awaitText("#banner", "Something else");
+        assertThat(browser.visibleText("#banner")).doesNotContain("CPU");
+    }
+
+    @Test
+    void dormantStoresShowTheAgeOfTheirVerdictAndAreNotInTrouble() {
+        setSnapshot(
+                "",
+                store -> "\"Dormant\": true, "
+                        + (store > 300
+                                ? "\"Reason\": \"NOT_COLLECTED_YET\""
+                                : "\"Reason\": \"OK\", \"Value\": 0.1, \"ProbedAt\": 1767322445000"));
+        open("");
+
+        browser.awaitText("h1", "No store refuses writes, but 100 of 400 have not been probed yet");
+        browser.awaitText(".cell", "10 min ago");
+        assertThat(browser.visibleText("li.trouble")).isEmpty();
+    }
+
     /** Regression: the app that asked all stores took every row of the table, and 400 lines of the list of apps. */
     @Test
     void appThatAsksAllStoresDoesNotHideOtherApps() {

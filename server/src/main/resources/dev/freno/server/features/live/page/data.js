@@ -5,7 +5,7 @@ import { ask, event, logIn, lower } from './server.js'
 const second = 1000, silence = 10 * second, hiddenPause = 60 * second, untilLogin = 1e9, mostEvents = 500
 
 export const state = {
-  now: Date.now(), node: '', leader: null, leadsSince: null, noLeaderSince: null, open: null, forced: false, warnings: [], configuration: null, you: { name: null, may: null },
+  now: Date.now(), node: '', leader: null, leadsSince: null, noLeaderSince: null, open: null, forced: false, warnings: [], probeDelayMillis: null, configuration: null, you: { name: null, may: null },
   nodes: [], stores: [], apps: [], rules: [], hidden: [], skipped: [], exempt: [], pauses: [], events: [],
   connected: false, // whether the picture is of now
   known: false, // whether there is a picture at all
@@ -37,6 +37,8 @@ function take({ stores = [], apps = [], events = [], gone = {}, ...rest }) {
   // A leader of an older version knows no exemptions or pauses.
   const before = rest.you ? { stores: [], apps: [], events: [], exempt: [], pauses: [] } : state
   ahead = rest.now - Date.now()
+  // The fields about the node come together, and have no delay while the probes are on time.
+  if ('node' in rest) state.probeDelayMillis = null
   Object.assign(state, { exempt: before.exempt, pauses: before.pauses }, rest, {
     connected: true, known: true, refusal: null,
     stores: merge(before.stores, stores, gone.stores), apps: merge(before.apps, apps, gone.apps),

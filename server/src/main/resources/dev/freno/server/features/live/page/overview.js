@@ -23,7 +23,7 @@ export default function overview(state) {
   let steps, top
   const watcher = new IntersectionObserver(entries => entries.forEach(({ target, isIntersecting }) => {
     visible[isIntersecting ? 'add' : 'delete'](target)
-    if (isIntersecting) drawCell(target, steps, top)
+    if (isIntersecting) drawCell(target, steps, top, state.now)
   }), { rootMargin: '100px' })
   const makeCell = store => {
     const cell = h('a.cell', { href: words.toStore(store.name), 'data-move': true },
@@ -41,7 +41,7 @@ export default function overview(state) {
     const standstill = state.pauses.length > 0 ? 'apps are paused' : describeAppsWithoutTurn(state.apps) || describeAppsPacedByPrimary(state.apps)
     const overloads = describeOverloads(state)
     say(primaries, renderPrimaryNotices(state.stores))
-    say(title, overloads && `${overloads}. `, words.headline(state), standstill && `, ${held.length || !state.leader ? 'and' : 'but'} ${standstill}`)
+    say(title, overloads && `${overloads}. `, words.headline(state), standstill && `, ${held.length || !state.leader || stores.some(words.isNotProbedYet) ? 'and' : 'but'} ${standstill}`)
     work.update(state.apps, find !== '')
     // If there is no room for each store, each kind of cause gets one entry, so that a common cause does not hide a rare one.
     const entries = (held.length > troublesShown ? [...Map.groupBy(held, kindOfCause).values()]
@@ -66,7 +66,7 @@ export default function overview(state) {
       h('span.quiet', null, known(state), found.length > fewStores && `, the line is the threshold, the upper edge ${top} times that`))
     list(cells, found, store => store.name, makeCell, (cell, store) => { cell.store = store })
     cells.classList.toggle('few', found.length <= fewStores)
-    visible.forEach(cell => drawCell(cell, steps, top))
+    visible.forEach(cell => drawCell(cell, steps, top, state.now))
     showEvents(latest, mostImportant(state.events))
   }
   return { element, update, close: () => watcher.disconnect() }
@@ -116,7 +116,7 @@ function drawTrouble({ firstChild: text, lastChild: chart }, store, alike, above
   say(text,
     h('h2', null, icon(sign, sign), h('a', { href: words.toStore(store.name), 'data-move': true }, store.short),
       store.since && h('span', null, `for ${words.span(now - store.since)}, since ${words.clock(store.since)}`)),
-    h('p', null, twin ? `The cause is the same as for ${twin.short}.` : words.cause(store), silent(store)),
+    h('p', null, twin ? `The cause is the same as for ${twin.short}.` : words.cause(store), words.age(store, now), silent(store)),
     alike.length > 0 && h('p', null, `${alike.length} more ${alike.length === 1 ? 'store has' : 'stores have'} the same kind of cause: `,
       words.storeLinks(alike.map(other => other.name)), '.'),
     store.hint && !(twin && adviser) && h('p.advice', null, adviser ? `The advice for ${adviser.short} applies.` : words.sentence(store.hint)),
@@ -125,12 +125,13 @@ function drawTrouble({ firstChild: text, lastChild: chart }, store, alike, above
   spark(chart.firstChild, store, steps, sparkTop([store]), true)
 }
 
-function drawCell(cell, steps, top) {
+function drawCell(cell, steps, top, now) {
   const { store, firstChild: text, lastChild: chart } = cell, sign = words.sign(store)
   cell.className = `cell ${sign}`
   say(text, sign !== 'ok' && icon(sign, sign), store.held?.length > 0 && icon('hand', 'apps are throttled'), h('b', null, store.short),
     store.backlog && h('small.backlog', null, `backlog: ${store.backlog}`),
-    h('span', null, ` ${words.amount(store.value, store.unit)}`), store.value != null && h('small', null, ` of ${words.threshold(store)}`))
+    h('span', null, ` ${words.isNotProbedYet(store) ? 'not probed yet' : words.amount(store.value, store.unit)}`),
+    store.probedAt != null ? h('small', null, ` ${words.span(now - store.probedAt)} ago`) : store.value != null && h('small', null, ` of ${words.threshold(store)}`))
   spark(chart, store, steps, top)
 }
 

@@ -144,7 +144,8 @@ export default function view(state, { name, query, go }) {
     const shownSign = sign === 'ok' && isOverloaded(store) ? 'behind' : sign
     verdict.className = `verdict ${shownSign}`
     const stopped = state.connected && !state.leader && 'No app may write while nobody leads. '
-    say(verdict, icon(shownSign), isOverloaded(store) && 'The primary is overloaded. ', stopped || (sign === 'ok' ? 'Accepts writes. ' : since), words.cause(store), store.backlog && ` Backlog: ${store.backlog}.`, silent(store), store.hint && ` ${words.sentence(store.hint)}`)
+    say(verdict, icon(shownSign), isOverloaded(store) && 'The primary is overloaded. ', stopped || !words.isNotProbedYet(store) && (sign === 'ok' ? 'Accepts writes. ' : since),
+      words.cause(store), words.age(store, state.now), store.backlog && ` Backlog: ${store.backlog}.`, silent(store), store.hint && ` ${words.sentence(store.hint)}`)
     letGo.hidden = !isBehind(store)
     const held = words.heldApps(state.rules, [store]), exempt = state.exempt.filter(rule => words.isFor(rule, store.name))
     list(rules, [...held.keys(), ...exempt], rule => `${rule.app}/${rule.store}/${rule.ratio == null}`, () => h('li'),

@@ -69,13 +69,18 @@ export const short = store => store.slice(store.indexOf('/') + 1)
 export const links = (names, to) => names.flatMap((name, i) => [i > 0 && ', ', h('a', { href: to(name) }, to === toStore ? short(name) : name)])
 /** Links to the first few stores of a list that can have hundreds. */
 export const storeLinks = (names, most = 5) => [...links(names.slice(0, most), toStore), names.length > most && ` and ${names.length - most} more`]
-export const refuses = store => store.reason !== 'OK'
+/** After a start, a store that no app asks can wait a minute for its first probe. That is no refusal. */
+export const isNotProbedYet = store => store.dormant === true && store.probedAt == null && store.reason === 'NOT_COLLECTED_YET'
+export const refuses = store => store.reason !== 'OK' && !isNotProbedYet(store)
+/** A sentence after a space if the store is dormant, because its verdict can then be a minute old. */
+export const age = ({ probedAt }, now) => probedAt != null && ` No app asks this store, so it was last probed ${span(now - probedAt)} ago.`
 export const sign = store => !refuses(store) ? 'ok' : store.value == null ? 'failing' : 'behind'
 
 /** What goes on with a host, as the end of a sentence; for a failure it comes from the server: "does not answer". */
 const how = ({ value, failure }, { unit }) => failure ?? (unit === 's' ? `is ${amount(value, unit)} behind` : `is at ${amount(value, unit)}`)
 export function cause(store) {
   const detail = store.hosts?.find(host => host.name === store.host)?.detail, why = detail ? ` (${detail})` : ''
+  if (isNotProbedYet(store)) return 'No app asks this store, and it has not been probed yet.'
   if (store.failure) return store.host ? `${store.host} ${store.failure}${why}.` : `${capital(store.failure)}.`
   if (store.value == null) return `${store.message || 'There is no value yet'}.`
   if (store.reason === 'RECOVERING') return `It was behind, and has not been well for long enough. Now ${store.host} ${how(store, store)}${why}.`
@@ -87,6 +92,8 @@ export function headline({ stores, leader, connected }) {
   if (connected && !leader) return 'No app may write just now'
   const held = stores.filter(refuses).length, one = held === 1 || stores.length === 1
   const does = verb => connected ? `${verb}${one ? 's' : ''}` : { refuse: 'refused', accept: 'accepted' }[verb]
+  const notProbed = stores.filter(isNotProbedYet).length
+  if (!held && notProbed) return `No store ${connected ? 'refuses' : 'refused'} writes, but ${notProbed} of ${stores.length} ${notProbed === 1 ? 'has' : 'have'} not been probed yet`
   if (stores.length === 1) return `${stores[0].short} ${does(held ? 'refuse' : 'accept')} writes`
   if (held) return `${held} of ${stores.length} stores ${does('refuse')} writes`
   return `${stores.length === 2 ? 'Both' : `All ${stores.length}`} stores ${does('accept')} writes`

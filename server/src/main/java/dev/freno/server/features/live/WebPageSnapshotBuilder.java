@@ -81,6 +81,7 @@ final class WebPageSnapshotBuilder {
     private final RecentCheckStatistics checks;
     private final Map<StoreKey, StoreLoadHistory> loads = new HashMap<>();
     private final Map<StoreKey, OvershootDetector> overshoots = new HashMap<>();
+    private final DormantStoreRenderings dormantRenderings = new DormantStoreRenderings();
 
     /**
      * Remembers which exception class has been logged for which store, so that a bug in displaying a store is logged
@@ -162,6 +163,7 @@ final class WebPageSnapshotBuilder {
         }
         loads.keySet().retainAll(served);
         overshoots.keySet().retainAll(served);
+        dormantRenderings.retainStores(served);
         if (Math.abs(now.epochMillis() - stepMillis) >= RecentCheckStatistics.STEP.toMillis()) {
             stepMillis = now.epochMillis();
             checks.startNextInterval();
@@ -357,6 +359,13 @@ final class WebPageSnapshotBuilder {
         Set<String> names = new HashSet<>();
         for (LiveStore live : all) {
             StoreKey store = live.key();
+            boolean isIdle = live.isDormant()
+                    && appsAtWork.getOrDefault(store, List.of()).isEmpty();
+            if (!dormantRenderings.isDue(
+                    live.state(), isIdle, all.size(), node.moments().now().nanos())) {
+                names.add(store.toString());
+                continue;
+            }
             String shortName = storeCountByName.getOrDefault(store.name(), 1) == 1 ? store.name() : store.toString();
             StoreLoadHistory history =
                     getOrCreateLoadHistory(store, node.moments().now());
@@ -493,6 +502,9 @@ final class WebPageSnapshotBuilder {
             JsonWriter nodes = JsonWriter.startObject().put("Nodes", response.getList("Nodes"));
             snapshot.putJsonFragment("Nodes", nodes.text(), () -> nodes);
         }
+        // The leader's stores replace this node's own, which must all be rendered again if this node becomes the
+        // leader.
+        dormantRenderings.retainStores(Set.of());
         copyItemsFromLeaderResponse(response, LiveStatusUpdate.STORES, snapshot.stores);
         copyItemsFromLeaderResponse(response, "Apps", snapshot.apps);
         for (JsonFields event : response.getObjects(LiveStatusUpdate.EVENTS)) {

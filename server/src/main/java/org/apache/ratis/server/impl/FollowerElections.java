@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Lets freno start an ordinary election, with its pre-vote, before the timer of Ratis does. This class is in a package
- * of Ratis because the public interface offers only an election without a pre-vote, which deposes a healthy leader.
+ * Lets freno decide when a node stands for election. This class is in a package of Ratis because the public interface
+ * starts only an election without a pre-vote, which deposes a healthy leader, and cannot pause a node that is joining.
  */
 public final class FollowerElections {
     private FollowerElections() {}
@@ -36,6 +36,23 @@ public final class FollowerElections {
                 server.changeToCandidate(false);
             }
             return isDue;
+        }
+    }
+
+    /** Keeps the node from starting elections. After its timeout, it is a candidate that asks nobody for a vote. */
+    public static void pause(RaftServer.Division division) {
+        ((RaftServerImpl) division).getRole().setLeaderElectionPause(true);
+    }
+
+    /** Ends a {@link #pause}, and starts the election that it has prevented. Blocks while the node writes a vote. */
+    public static void resume(RaftServer.Division division) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        synchronized (server) {
+            server.getRole().setLeaderElectionPause(false);
+            if (server.getInfo().isCandidate()) {
+                var _ = server.getRole().shutdownLeaderElection();
+                server.getRole().startLeaderElection(server, false);
+            }
         }
     }
 }

@@ -5,10 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.rules.Throttle;
+import dev.freno.core.store.InstanceKey;
 import dev.freno.server.group.GroupStartException;
+import dev.freno.server.group.raft.ratis.ConfiguredMembers;
+import dev.freno.server.group.raft.ratis.RaftNode;
+import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +104,34 @@ final class RaftAdmissionIT {
                 () -> nodes.node(wiped).rules().throttles().size() == 2 && !joining(wiped));
         nodes.stop(leader);
         nodes.throttleApp("c");
+        nodes.awaitEqualRules();
+    }
+
+    /** Regression: Ratis stopped the server of a candidate that was not a member yet, and the process exited. */
+    @Test
+    void joiningNodeSurvivesTheSilenceOfALeaderThatHasBegunToAddIt() throws Exception {
+        List<String> two = three.subList(0, 2);
+        String joiner = three.get(2);
+        nodes.startAll(two);
+        nodes.throttleApp("a");
+        RaftGroup group = nodes.start(joiner, three);
+        RaftNode ratis = (RaftNode) RatisInternals.readField(group, "node");
+        eventually("the node waits to be added", ratis::isRaftGroupRunning);
+
+        // The first message after a catch-up starts the election timer, even before the new members are in the log.
+        var _ = RatisInternals.serverOf(group)
+                .appendEntries(AppendEntriesRequestProto.newBuilder()
+                        .setServerRequest(RaftRpcRequestProto.newBuilder()
+                                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(ConfiguredMembers.GROUP))
+                                .setRequestorId(ByteString.copyFromUtf8("127.0.0.1:1"))
+                                .setReplyId(ByteString.copyFromUtf8(joiner)))
+                        .build());
+        eventually("the node's election timer has run out", () -> !ratis.isFollower());
+        InstanceKey leader = InstanceKey.parse(nodes.awaitLeader(), 1);
+        ConfiguredMembers members = ConfiguredMembers.of(nodes.settings(joiner, three));
+        new RaftPeerClient(members, new Parameters()).changeMembership(leader, members.otherNodes(), members.all());
+
+        eventually("it has a vote", () -> !joining(joiner));
         nodes.awaitEqualRules();
     }
 

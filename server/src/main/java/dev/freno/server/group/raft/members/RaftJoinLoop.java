@@ -105,6 +105,10 @@ final class RaftJoinLoop implements AutoCloseable {
         RaftGroupReport report = queryOtherNodes();
         RaftGroupReport.Leader leader = report.findLeader();
         if (leader == null) {
+            // The leader has died while adding this node, which may now have the only log that can win an election.
+            if (node.members().contains(configured.self()) && isListedAsMember(report)) {
+                node.resumeElections();
+            }
             if (report.areAllNodesWithoutRaftData()) {
                 logIfChanged(
                         Level.WARN,
@@ -121,6 +125,7 @@ final class RaftJoinLoop implements AutoCloseable {
         Set<InstanceKey> members = leader.state().members();
         if (members.contains(configured.self())) {
             if (node.isVoter()) {
+                node.resumeElections();
                 directory.markJoined();
                 LOG.info("{} has caught up and is a member of the group now", configured.ownName());
             }
@@ -134,6 +139,12 @@ final class RaftJoinLoop implements AutoCloseable {
                             + " group add " + configured.ownName());
         }
         return !directory.isNodeJoining();
+    }
+
+    private boolean isListedAsMember(RaftGroupReport report) {
+        return report.nodes().values().stream()
+                .anyMatch(state -> state instanceof RaftPeerState.Member other
+                        && other.members().contains(configured.self()));
     }
 
     /**
@@ -223,6 +234,7 @@ final class RaftJoinLoop implements AutoCloseable {
                 var _ = verifyLeader(peerClient, join.leader());
                 directory.markJoining(directory.isNodeRejoining());
                 node.createGroup(ConfiguredMembers.raftGroupWithoutMembers());
+                node.pauseElections();
                 LOG.info(
                         "{} joins the group {}",
                         configured.ownName(),

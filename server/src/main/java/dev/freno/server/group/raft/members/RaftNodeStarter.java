@@ -83,6 +83,9 @@ public final class RaftNodeStarter implements AutoCloseable {
             boolean joins = directory.isNodeJoining() || (!directory.hasGroupData() && !configured.isSingleNode());
             node.start(
                     joins ? null : configured.toRaftGroup(), directory.storageDirectory(), machine, quorum, onMessage);
+            if (directory.isNodeJoining() && node.isRaftGroupRunning()) {
+                node.pauseElections();
+            }
             if (directory.isNodeRenameInProgress()) {
                 migration.finishNodeRename();
             }

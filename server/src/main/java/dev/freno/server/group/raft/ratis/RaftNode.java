@@ -84,6 +84,8 @@ public final class RaftNode implements AutoCloseable {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private volatile boolean started;
+    private volatile boolean hasWithdrawn;
+    private volatile boolean areElectionsPaused;
     private volatile @Nullable StateMachine stateMachine;
     private volatile Runnable stopWatchingTermFile = () -> {};
     private volatile @Nullable EventLoopGroup eventLoop;
@@ -367,8 +369,26 @@ public final class RaftNode implements AutoCloseable {
 
     /** Keeps this node from starting any further election. The node still votes, and still receives log entries. */
     public void withdrawFromElections() {
+        hasWithdrawn = true;
         var _ = server().leaderElectionManagementAsync(LeaderElectionManagementRequest.newPause(
                 client, members.peerId(), ConfiguredMembers.GROUP, calls.incrementAndGet()));
+    }
+
+    /**
+     * Keeps this node from starting elections until {@link #resumeElections}. Ratis stops the server of a candidate that is
+     * not a member, as a joining node can be when its leader dies.
+     */
+    public void pauseElections() {
+        areElectionsPaused = true;
+        FollowerElections.pause(ratisServerForGroup());
+    }
+
+    /** Ends {@link #pauseElections}, unless this node has withdrawn. May block. */
+    public void resumeElections() {
+        if (areElectionsPaused && !hasWithdrawn) {
+            areElectionsPaused = false;
+            FollowerElections.resume(ratisServerForGroup());
+        }
     }
 
     /** Requests a snapshot if the log has any entry after the latest snapshot. */

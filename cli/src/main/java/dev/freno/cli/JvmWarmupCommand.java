@@ -58,6 +58,7 @@ final class JvmWarmupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, StartException, GeneralSecurityException {
         LogLevels.logErrorsOnly();
+        GroupRehearsal.run(directory);
         try (RehearsalServer database = new RehearsalServer()) {
             return runNode(database);
         }
@@ -72,11 +73,7 @@ final class JvmWarmupCommand implements Callable<Integer> {
                  "probed": {"TLS": {"Mode": "required"}, "StaticHostsSettings": {"Hosts": ["%s"]}}}}}}
             """.formatted(
                 findFreePort(), directory.resolve("raft"), GroupSecret.random().reveal(), database.address()));
-        if (!(ConfigLoader.load(ConfigSources.singleFile(file), FlagOverrides.NONE, Map.of(), Features.PLUGINS)
-                instanceof ConfigResult.Loaded loaded)) {
-            throw new IllegalStateException("the configuration for this is wrong");
-        }
-        try (FrenoServer server = FrenoServer.start(loaded.config(), why -> {})) {
+        try (FrenoServer server = startNode(file)) {
             long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
             while (!sendGetRequest(server.port(), "/leader-check").contains(" 200 ")) {
                 if (System.nanoTime() > deadline) {
@@ -97,12 +94,20 @@ final class JvmWarmupCommand implements Callable<Integer> {
         }
     }
 
+    static FrenoServer startNode(Path configuration) throws StartException {
+        if (!(ConfigLoader.load(ConfigSources.singleFile(configuration), FlagOverrides.NONE, Map.of(), Features.PLUGINS)
+                instanceof ConfigResult.Loaded loaded)) {
+            throw new IllegalStateException("the configuration for this is wrong");
+        }
+        return FrenoServer.start(loaded.config(), why -> {});
+    }
+
     private static void runSilently(String... arguments) {
         PrintWriter discarded = new PrintWriter(Writer.nullWriter());
         Freno.commandLine(arguments).setOut(discarded).setErr(discarded).execute(arguments);
     }
 
-    private static int findFreePort() throws IOException {
+    static int findFreePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }
@@ -112,7 +117,7 @@ final class JvmWarmupCommand implements Callable<Integer> {
      * Sends a GET request and returns the status line. A plain socket keeps HTTP client classes out of the node's class
      * archive.
      */
-    private static String sendGetRequest(int port, String path) throws IOException {
+    static String sendGetRequest(int port, String path) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream()
                     .write(("GET " + path + " HTTP/1.1\r\nHost: train\r\nConnection: close\r\n\r\n")

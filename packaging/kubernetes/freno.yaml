@@ -121,12 +121,18 @@ spec:
           ports:
             - { name: http, containerPort: 9777 }
             - { name: raft, containerPort: 10008 }
-          # Both probes test only whether the process answers, not whether it is the leader. If the group has no leader,
+          # The probes test only whether the process answers, not whether it is the leader. If the group has no leader,
           # a restart would not help, and clients should still get the answer NO_LEADER. With /leader-check, followers
           # would never become ready, so a rollout would stop at the first pod.
+          startupProbe: # A start takes seconds, but more than a minute with a tenth of a core.
+            httpGet: { path: /lb-check, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 150
           readinessProbe:
             httpGet: { path: /lb-check, port: http }
             periodSeconds: 2
+            timeoutSeconds: 5
           livenessProbe:
             httpGet: { path: /lb-check, port: http }
             periodSeconds: 10
@@ -137,10 +143,10 @@ spec:
             # its leadership before it stops.
             preStop: { sleep: { seconds: 5 } }
           # The memory limit is enough for a few thousand database servers: the heap can grow to 640 MiB, and the JVM
-          # needs memory beyond the heap. There is no CPU limit, because a leader that is throttled by such a limit
-          # looks dead to the other nodes.
+          # needs memory beyond the heap. A small node uses less than a tenth of a core, but its start and a failover
+          # need more. There is no CPU limit, because it would slow both even on an idle machine.
           resources:
-            requests: { cpu: 100m, memory: 256Mi }
+            requests: { cpu: 250m, memory: 256Mi }
             limits: { memory: 1Gi }
           securityContext:
             allowPrivilegeEscalation: false

@@ -74,7 +74,7 @@ final class HaProxyFrontIT {
     /** Starts HAProxy with the text of {@link #CONFIG}, but with local addresses and a long health check timeout. */
     static ChildProcess start(String template, int port, List<Integer> nodes, Path directory) throws IOException {
         String text = template.replace("bind :9777", "bind 127.0.0.1:" + port)
-                .replace("timeout check 300ms", "timeout check 10s");
+                .replace("timeout check 1000ms", "timeout check 10s");
         for (int node = 1; node <= nodes.size(); node++) {
             text = text.replace("freno" + node + ".example.com:9777", "127.0.0.1:" + nodes.get(node - 1));
         }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks with {@code wait} through {@code packaging/haproxy.cfg}. A single node stands for all three servers: the
- * leader of three nodes loses its lease if it stalls for 250 ms, and then ends all waiting checks with HTTP 404.
+ * leader of three nodes loses its lease if it stalls for a second, and then ends all waiting checks with HTTP 404.
  */
 @Tag("slow")
 @NeedsProgram(Program.HAPROXY)

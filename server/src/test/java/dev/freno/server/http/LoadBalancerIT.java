@@ -43,7 +43,7 @@ class LoadBalancerIT {
                 .replace("bind :9777", "bind 127.0.0.1:" + port)
                 // Timeouts are not the subject, and on a busy machine a TLS handshake takes longer than they allow.
                 .replaceAll("(timeout (connect|check|server)) \\d+ms", "$1 30s")
-                .replace("inter 200ms", "inter 2s")
+                .replace("inter 500ms", "inter 2s")
                 .replace("freno1.example.com:9777", follower.toString())
                 .replace("freno2.example.com:9777", leader.toString())
                 .replace("freno3.example.com:9777", "127.0.0.1:" + FreePorts.allocate());

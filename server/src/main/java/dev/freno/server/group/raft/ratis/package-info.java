@@ -4,15 +4,17 @@
  *
  * <p>The other classes fill gaps of Ratis 3.3.0: {@code RaftPortInterceptor} and {@code UnacknowledgedEntryResender} work around
  * defects, and {@code QuorumTracker} provides the leader lease. For example, the leader of three nodes sends heartbeats
- * at time T. When one follower replies, a majority still followed the leader at T, so its lease lasts until T + 250 ms.
+ * at time T. When one follower replies, a majority still followed the leader at T, and has given its
+ * {@code VotePromise}, so the lease lasts until T + 1,150 ms.
  *
- * <p><b>What does freno add to Ratis, its raft library?</b> It works around six problems:
+ * <p><b>What does freno add to Ratis, its raft library?</b> It works around seven problems:
  *
  * <ul>
  *   <li>Neither a Ratis read nor the response times that Ratis reports prove that a node is still the leader. So
  *       {@code QuorumTracker} counts the followers' answers itself.
- *   <li>Ratis keeps connections to a machine that has vanished, so freno closes them. Heartbeats and log entries use
- *       separate connections, so freno also reconnects to a follower that answers heartbeats but gets no entries.
+ *   <li>Ratis keeps connections to a machine that has vanished, so {@code PeerReconnector} replaces them.
+ *   <li>Ratis has one range of timeouts for noticing a dead leader and for awaiting votes. freno sets a wide range, and
+ *       {@code ElectionTimer} starts the first election early.
  *   <li>Ratis 3.3.0 does not ask again for an acknowledgement that was lost with a connection, so freno sends the last
  *       log entry again.
  *   <li>Ratis can acknowledge entries that a follower does not keep, for example if the follower votes while it appends

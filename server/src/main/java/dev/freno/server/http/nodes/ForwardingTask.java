@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForwardingTask {
     /** How often a forwarded request checks its deadline and looks for a change of leader. */
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
     /**
      * How often a forwarded check with a {@code wait} parameter is polled. It may wait for many seconds, so the

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.retry.RetryPolicy;
@@ -39,7 +38,7 @@ final class RatisSettingsTest {
      * much.
      */
     @Test
-    void longUnreachableFollowerIsStillRetriedSeveralTimesASecond() throws Exception {
+    void longUnreachableFollowerIsStillRetriedWithinAnElectionTimeout() throws Exception {
         InstanceKey self = new InstanceKey("n1", 10008);
         ConfiguredMembers members = new ConfiguredMembers(self, List.of(self));
         String policy = RaftServerConfigKeys.Log.Appender.retryPolicy(
@@ -50,7 +49,7 @@ final class RatisSettingsTest {
                     .handleAttemptFailure(() -> failures)
                     .getSleepTime();
             assertThat(pause.toLong(TimeUnit.MILLISECONDS))
-                    .isBetween(0L, Duration.ofMillis(200).toMillis());
+                    .isBetween(0L, RaftTuning.DEFAULT.electionTimeout().toMillis() * 2 / 3);
         }
     }
 }

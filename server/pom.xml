@@ -18,6 +18,12 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <!-- Only for the reader of MySQL's process list, which jobs need without a node. -->
+      <groupId>dev.freno</groupId>
+      <artifactId>freno-change</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
     </dependency>

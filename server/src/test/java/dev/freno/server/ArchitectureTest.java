@@ -230,6 +230,15 @@ class ArchitectureTest {
         importsNothingOf(stores + ".lag", stores + ".probe", stores + ".check", stores + ".report");
     }
 
+    @Test
+    void serverUsesOnlyTheProcessListOfTheChangeEngine() {
+        noClasses()
+                .should()
+                .dependOnClassesThat(
+                        nameMatching("dev\\.freno\\.change\\.(?!sql\\.(MySqlSessionList|ProcessListRow)).*"))
+                .check(SERVER);
+    }
+
     /** The roles of servers follow from values alone, so no thread, clock, connection or configuration is needed. */
     @Test
     void topologyPackageDependsOnlyOnCoreAndBasicJavaPackages() {

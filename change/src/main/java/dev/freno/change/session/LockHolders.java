@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,16 +74,17 @@ public final class LockHolders {
 
     /** A session that uses the job's database is the most likely holder. */
     private static String describeMySqlHolder(Connection connection) throws SQLException {
-        List<Map<String, String>> candidates = MySqlSessionList.joinSessions(
+        List<MySqlSessionList.Transaction> candidates = MySqlSessionList.joinSessions(
                 Sql.queryRows(connection, MYSQL_TRANSACTIONS),
                 MySqlSessionList.readSessions(sql -> Sql.queryRows(connection, sql)));
         return describeFirst(candidates.stream()
-                .sorted(Comparator.comparing(row -> !Objects.equals(row.get("db"), row.get("job_db"))))
-                .map(row -> Map.of(
-                        "id", row.getOrDefault("id", ""),
-                        "account", row.getOrDefault("user", ""),
-                        "state", "Sleep".equals(row.get("command")) ? "idle in transaction" : "active",
-                        "seconds", row.getOrDefault("seconds", "")))
+                .sorted(Comparator.comparing(holder ->
+                        !holder.session().database().equals(holder.columns().get("job_db"))))
+                .map(holder -> Map.of(
+                        "id", holder.session().id(),
+                        "account", holder.session().user(),
+                        "state", holder.session().isIdle() ? "idle in transaction" : "active",
+                        "seconds", holder.columns().getOrDefault("seconds", "")))
                 .toList());
     }
 

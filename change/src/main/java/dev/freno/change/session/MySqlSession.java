@@ -137,8 +137,7 @@ final class MySqlSession extends DatabaseSession {
         }
         String id = Long.toString(target.number());
         return MySqlSessionList.readSessions(sql -> Sql.queryRows(side, sql)).stream()
-                .anyMatch(row -> id.equals(row.get("id"))
-                        && row.getOrDefault("state", "").startsWith("Waiting for"));
+                .anyMatch(session -> id.equals(session.id()) && session.state().startsWith("Waiting for"));
     }
 
     @Override

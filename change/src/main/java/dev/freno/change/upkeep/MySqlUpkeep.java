@@ -1,6 +1,7 @@
 package dev.freno.change.upkeep;
 
 import dev.freno.change.sql.MySqlSessionList;
+import dev.freno.change.sql.ProcessListRow;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,9 @@ public final class MySqlUpkeep implements Upkeep {
             return MySqlSessionList.joinSessions(transactions, MySqlSessionList.readSessions(query::rows)).stream()
                     .filter(MySqlUpkeep::holdsSnapshot)
                     .findFirst()
-                    .map(row -> Snapshot.fromRow(row, row.get("user") + "@" + row.get("host")));
+                    .map(oldest -> Snapshot.fromRow(
+                            oldest.columns(),
+                            oldest.session().user() + "@" + oldest.session().host()));
         } catch (SQLException unavailable) {
             // The snapshot only serves a warning.
             return Optional.empty();
@@ -44,12 +47,13 @@ public final class MySqlUpkeep implements Upkeep {
     }
 
     /** Below REPEATABLE READ, only a running statement has a snapshot. */
-    private static boolean holdsSnapshot(Map<String, String> transaction) {
-        String time = transaction.getOrDefault("time", "");
-        boolean isInLongStatement = !transaction.getOrDefault("info", "").isEmpty()
-                && time.matches("\\d{1,9}")
-                && Integer.parseInt(time) >= LONG_STATEMENT_SECONDS;
+    private static boolean holdsSnapshot(MySqlSessionList.Transaction transaction) {
+        ProcessListRow session = transaction.session();
+        boolean isInLongStatement = !session.statement().isEmpty() && session.seconds() >= LONG_STATEMENT_SECONDS;
         return isInLongStatement
-                || !transaction.getOrDefault("trx_isolation_level", "").startsWith("READ");
+                || !transaction
+                        .columns()
+                        .getOrDefault("trx_isolation_level", "")
+                        .startsWith("READ");
     }
 }

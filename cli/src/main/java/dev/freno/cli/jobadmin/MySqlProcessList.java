@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** The sessions of jobs in the process list of MySQL or MariaDB. */
 record MySqlProcessList(Connection connection) implements ProcessList {
@@ -49,13 +48,13 @@ record MySqlProcessList(Connection connection) implements ProcessList {
         Map<String, String> own =
                 queryRows("SELECT CONNECTION_ID() AS id, DATABASE() AS db").getFirst();
         return MySqlSessionList.readSessions(this::queryRows).stream()
-                .filter(row ->
-                        Objects.equals(row.get("db"), own.get("db")) && !Objects.equals(row.get("id"), own.get("id")))
-                .map(row -> Map.of(
-                        "number", row.getOrDefault("id", ""),
-                        "account", row.getOrDefault("user", ""),
-                        "host", row.getOrDefault("host", "").replaceFirst(":.*", ""),
-                        "query", row.getOrDefault("info", "")))
+                .filter(session -> session.database().equals(own.get("db"))
+                        && !session.id().equals(own.get("id")))
+                .map(session -> Map.of(
+                        "number", session.id(),
+                        "account", session.user(),
+                        "host", session.host().replaceFirst(":.*", ""),
+                        "query", session.statement()))
                 .toList();
     }
 

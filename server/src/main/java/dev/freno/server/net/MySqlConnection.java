@@ -1,13 +1,13 @@
 package dev.freno.server.net;
 
+import dev.freno.change.sql.MySqlSessionList;
+import dev.freno.change.sql.ProcessListRow;
 import java.net.InetAddress;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -15,9 +15,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 public final class MySqlConnection extends SqlConnection {
-    /** The error of MySQL 9.6 for a table that would show a statement with an emoji or raw bytes. */
-    public static final int CANNOT_CONVERT_STRING = 3854;
-
     private static final String NO_PROCESS_LIST =
             "SHOW PROCESSLIST is incomplete, and information_schema.processlist fails:"
                     + " set performance_schema_show_processlist = OFF";
@@ -88,40 +85,32 @@ public final class MySqlConnection extends SqlConnection {
     }
 
     /** Returns the sessions of the process list that pass a filter. Fails instead of taking an empty list for an idle server. */
-    public List<ProcessListRow> readProcessList(Predicate<ProcessListRow> filter) throws SQLException {
-        List<ProcessListRow> sessions =
-                querySessions(ProcessListRow.QUERY, filter.or(ProcessListRow::readsProcessList));
-        if (sessions.stream().anyMatch(ProcessListRow::readsProcessList)) {
-            return sessions.stream().filter(filter).toList();
-        }
+    public MySqlSessionList.Listing readProcessList(MySqlSessionList.Scope scope, Predicate<ProcessListRow> filter)
+            throws SQLException {
         try {
-            return querySessions(ProcessListRow.FALLBACK_QUERY, filter);
+            return MySqlSessionList.readSessions(this::streamRows, scope, filter);
         } catch (SQLException failed) {
-            if (failed.getErrorCode() != CANNOT_CONVERT_STRING) {
+            if (!MySqlSessionList.isCausedByStatementText(failed)) {
                 throw failed;
             }
-            throw new SQLException(NO_PROCESS_LIST, failed.getSQLState(), CANNOT_CONVERT_STRING, failed);
+            throw new SQLException(NO_PROCESS_LIST, failed.getSQLState(), failed.getErrorCode(), failed);
         }
     }
 
-    private List<ProcessListRow> querySessions(String sql, Predicate<ProcessListRow> filter) throws SQLException {
-        List<ProcessListRow> sessions = new ArrayList<>();
+    private void streamRows(String sql, MySqlSessionList.RowVisitor visitor) throws SQLException {
         socket.allowExtraBytes(PROCESS_LIST_BYTES);
         try (Statement statement = jdbcConnection().createStatement()) {
             statement.setFetchSize(PROCESS_LIST_FETCH_SIZE);
             ResultSet rows = statement.executeQuery(sql);
+            MySqlSessionList.Cells cells = rows::getString;
             while (rows.next()) {
-                ProcessListRow session = ProcessListRow.of(rows::getString);
-                if (filter.test(session)) {
-                    sessions.add(session);
-                }
+                visitor.visit(cells);
             }
         } catch (SQLException error) {
             throw closeAfterIdleTimeout(error);
         } finally {
             socket.allowExtraBytes(0);
         }
-        return sessions;
     }
 
     /** Reads the id by which a later connection can kill this session. A session whose query is rejected is never killed. */
@@ -194,7 +183,10 @@ public final class MySqlConnection extends SqlConnection {
         String id = Long.toString(session.number());
         String user = readUserName();
         for (int i = 0; i < ATTEMPTS; i++) {
-            if (readProcessList(row -> row.id().equals(id) && row.user().equals(user))
+            if (readProcessList(
+                            MySqlSessionList.Scope.ALL,
+                            row -> row.id().equals(id) && row.user().equals(user))
+                    .sessions()
                     .isEmpty()) {
                 return true;
             }

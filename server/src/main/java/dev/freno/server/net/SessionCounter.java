@@ -1,7 +1,8 @@
 package dev.freno.server.net;
 
+import dev.freno.change.sql.MySqlSessionList;
+import dev.freno.change.sql.ProcessListRow;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -104,23 +105,15 @@ public enum SessionCounter {
         }
 
         private static boolean isStatementOfApplication(String statement) {
-            return !statement.isEmpty() && !statement.contains("/* freno ") && !statement.equals(ProcessListRow.QUERY);
+            return !statement.isEmpty()
+                    && !statement.contains("/* freno ")
+                    && !statement.equals(MySqlSessionList.QUERY);
         }
 
         private static int countSessions(RowQuery query, Predicate<ProcessListRow> filter) throws SQLException {
-            List<ProcessListRow> sessions = readSessions(query, ProcessListRow.QUERY);
-            if (sessions.stream().noneMatch(ProcessListRow::readsProcessList)) {
-                sessions = readSessions(query, ProcessListRow.FALLBACK_QUERY);
-            }
-            return (int) sessions.stream().filter(filter).count();
-        }
-
-        private static List<ProcessListRow> readSessions(RowQuery query, String sql) throws SQLException {
-            List<ProcessListRow> sessions = new ArrayList<>();
-            for (Map<String, String> row : query.readRows(sql)) {
-                sessions.add(ProcessListRow.of(row::get));
-            }
-            return sessions;
+            return (int) MySqlSessionList.readSessions(query::readRows).stream()
+                    .filter(filter)
+                    .count();
         }
 
         private static int readStatus(RowQuery query, String variable) throws SQLException {

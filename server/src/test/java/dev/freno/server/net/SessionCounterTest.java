@@ -2,6 +2,7 @@ package dev.freno.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.change.sql.MySqlSessionList;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ class SessionCounterTest {
     void replicationThreadsOfMariaDbDoNoWorkForTheApplication(String channels, String appliers, int waiting)
             throws SQLException {
         SessionCounter.RowQuery query = sql -> {
-            if (sql.equals(ProcessListRow.QUERY)) {
+            if (sql.equals(MySqlSessionList.QUERY)) {
                 return List.of(Map.of("command", "Query", "info", sql));
             }
             if (sql.contains("Slaves_running") && channels != null) {

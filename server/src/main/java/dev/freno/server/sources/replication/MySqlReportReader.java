@@ -1,8 +1,9 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.change.sql.MySqlSessionList;
+import dev.freno.change.sql.ProcessListRow;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.MySqlConnection;
-import dev.freno.server.net.ProcessListRow;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.ServerVersion;
 import dev.freno.server.net.SqlConnection;
@@ -177,7 +178,7 @@ final class MySqlReportReader {
     }
 
     private List<DumpThread> readDumpThreads() throws SQLException {
-        List<ProcessListRow> threads = connection.readProcessList(ProcessListRow::isBinlogDump);
+        List<ProcessListRow> threads = connection.readProcessList(MySqlSessionList.Scope.NOT_IDLE, ProcessListRow::isBinlogDump).sessions();
         if (threads.size() > MAX_ROWS) {
             throw new SQLException("the server has more than " + MAX_ROWS + " readers of its binary log");
         }
@@ -192,7 +193,7 @@ final class MySqlReportReader {
         List<Client> readers = new ArrayList<>();
         Set<Client> usersOfSchemas = new HashSet<>();
         for (ProcessListRow row :
-                connection.readProcessList(session -> !session.user().equals(ownUser))) {
+                connection.readProcessList(MySqlSessionList.Scope.ALL, session -> !session.user().equals(ownUser)).sessions()) {
             if (row.isBinlogDump()) {
                 readers.add(Client.of(row));
             } else if (!row.database().isEmpty()) {

@@ -1,9 +1,10 @@
 package dev.freno.server.stores.mysql;
 
+import dev.freno.change.sql.MySqlSessionList;
+import dev.freno.change.sql.ProcessListRow;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
-import dev.freno.server.net.ProcessListRow;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.ReplicationThreads;
 import dev.freno.server.stores.probe.ProbeResult.ActiveSessions;
@@ -92,11 +93,15 @@ final class MySqlSessionCounter {
 
     private List<ProcessListRow> listActiveSessions() throws SQLException {
         String ownUser = connection.readUserName();
-        return connection.readProcessList(session -> runsStatement(session)
-                && !isProbe(session, ownUser)
-                && !isSleeping(session)
-                && !isParked(session)
-                && !waitsForItsClient(session));
+        return connection
+                .readProcessList(
+                        MySqlSessionList.Scope.NOT_IDLE,
+                        session -> runsStatement(session)
+                                && !isProbe(session, ownUser)
+                                && !isSleeping(session)
+                                && !isParked(session)
+                                && !waitsForItsClient(session))
+                .sessions();
     }
 
     private static boolean runsStatement(ProcessListRow session) {
@@ -146,7 +151,7 @@ final class MySqlSessionCounter {
         try {
             return queryCount(WAITING_TRANSACTIONS);
         } catch (SQLException failed) {
-            if (failed.getErrorCode() != MySqlConnection.CANNOT_CONVERT_STRING) {
+            if (!MySqlSessionList.isCausedByStatementText(failed)) {
                 throw failed;
             }
             return 0;

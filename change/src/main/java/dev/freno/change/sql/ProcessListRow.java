@@ -1,16 +1,9 @@
-package dev.freno.server.net;
+package dev.freno.change.sql;
 
 import java.sql.SQLException;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A session in {@code SHOW PROCESSLIST} of MySQL or MariaDB. {@code NULL} is an empty string. Without the privilege
- * {@code PROCESS}, the list has only the sessions of the reader's own account.
- *
- * <p>The tables are worse sources. {@code information_schema.processlist} copies the whole text of each statement, and on
- * MySQL 9.6 fails while any of them contains an emoji or raw bytes. {@code performance_schema.processlist} can be empty,
- * and shows a session that waits for its client as executing. Both are queries without an index for the slow query log.
+ * A session in {@code SHOW PROCESSLIST} of MySQL or MariaDB. {@code NULL} is an empty string.
  *
  * @param seconds for how long the command has run. MySQL subtracts whole seconds, so 1 can be much less than a second
  * @param statement the first 100 characters of the running statement
@@ -24,26 +17,9 @@ public record ProcessListRow(
         long seconds,
         String state,
         String statement) {
-    static final String QUERY = "show processlist";
+    static final String IDLE_COMMAND = "Sleep";
 
-    /**
-     * Replaces {@link #QUERY} if its result lacks the reader's own session. With {@code performance_schema_show_processlist},
-     * MySQL omits the threads for which that schema has no room, and all threads if the schema is off.
-     */
-    static final String FALLBACK_QUERY =
-            "select id, user, host, db, command, time, state, left(info, 100) as info from information_schema.processlist";
-
-    /** Returns a cell of one row by the lower-case name of its column. */
-    @FunctionalInterface
-    interface Cells {
-        @Nullable String read(String column) throws SQLException;
-
-        default String readText(String column) throws SQLException {
-            return Objects.requireNonNullElse(read(column), "");
-        }
-    }
-
-    static ProcessListRow of(Cells cells) throws SQLException {
+    static ProcessListRow of(MySqlSessionList.Cells cells) throws SQLException {
         return new ProcessListRow(
                 cells.readText("id"),
                 cells.readText("user"),
@@ -63,9 +39,9 @@ public record ProcessListRow(
         }
     }
 
-    /** Returns whether the session runs {@link #QUERY}, possibly after a comment. */
-    boolean readsProcessList() {
-        return statement.endsWith(QUERY);
+    /** Returns whether the session waits for its client's next command. */
+    public boolean isIdle() {
+        return command.equals(IDLE_COMMAND);
     }
 
     /** Returns whether the session sends the binary log to a replica or to another program. */

@@ -11,6 +11,7 @@ import dev.freno.server.sources.replication.MySqlReport.Channel;
 import dev.freno.server.sources.replication.MySqlReport.ClusterMembership;
 import dev.freno.server.sources.replication.MySqlReport.DumpThread;
 import dev.freno.server.sources.replication.MySqlReport.ListedReplica;
+import dev.freno.server.sources.replication.RecentDumpThreads.BinlogReaders;
 import dev.freno.server.topology.ServerIdentity;
 import java.math.BigInteger;
 import java.sql.SQLException;
@@ -54,42 +55,41 @@ final class MySqlReportReader {
 
     private final MySqlConnection connection;
     private final ServerVersion version;
+    private final RecentDumpThreads recentThreads;
 
-    private MySqlReportReader(MySqlConnection connection) {
+    /** The number of rows in the latest process list. */
+    private int sessionCount;
+
+    private MySqlReportReader(MySqlConnection connection, RecentDumpThreads recentThreads) {
         this.connection = connection;
         this.version = connection.version();
-    }
-
-    static MySqlReport read(SqlConnection connection) throws SQLException {
-        return read(connection, false);
+        this.recentThreads = recentThreads;
     }
 
     /** @param countsPrograms whether to scan the process list once more, for {@link MySqlReport#programCount} */
-    static MySqlReport read(SqlConnection connection, boolean countsPrograms) throws SQLException {
-        return new MySqlReportReader((MySqlConnection) connection).readReport(countsPrograms);
+    static MySqlReport read(SqlConnection connection, boolean countsPrograms, RecentDumpThreads recentThreads)
+            throws SQLException {
+        return new MySqlReportReader((MySqlConnection) connection, recentThreads).readReport(countsPrograms);
     }
 
     private MySqlReport readReport(boolean countsPrograms) throws SQLException {
         Row server = query(version.mariaDb() ? MARIADB_SERVER : MYSQL_SERVER).getFirst();
         Map<String, String> status = connection.query(STATUS).valuesByName();
         List<Channel> channels = readChannels();
-        List<DumpThread> threads = version.mariaDb() ? new ArrayList<>() : readDumpThreads();
-        List<ListedReplica> replicas = readReplicas();
-        if (threads.size() > (replicas == null ? 0 : replicas.size())) {
-            // A replica that has disconnected between the two queries has no row, but is not hidden.
-            threads.retainAll(readDumpThreads());
-        }
-        List<DumpThread> readers =
-                version.mariaDb() && replicas != null && !replicas.isEmpty() ? readDumpThreads() : threads;
+        int connectedReplicas = Integer.parseInt(status.getOrDefault("slaves_connected", "-1"));
+        ServerIdentity identity = toIdentity(server);
+        BinlogReaders found = findBinlogReaders(identity, connectedReplicas);
+        List<DumpThread> readers = found.threads();
+        List<DumpThread> threads = version.mariaDb() ? List.of() : readers;
         return new MySqlReport(
-                toIdentity(server),
+                identity,
                 server.port("port"),
                 channels,
-                replicas,
+                found.replicas(),
                 threads,
                 readers.stream().map(DumpThread::user).toList(),
                 countsPrograms && !readers.isEmpty() ? countPrograms() : 0,
-                threads.isEmpty() ? Integer.parseInt(status.getOrDefault("slaves_connected", "-1")) : threads.size(),
+                threads.isEmpty() ? connectedReplicas : threads.size(),
                 channels == null && "ON".equals(status.get("slave_running")),
                 !status.getOrDefault("wsrep_cluster_size", "").matches("0?|1")
                         ? ClusterMembership.GALERA
@@ -97,6 +97,32 @@ final class MySqlReportReader {
                                 ? ClusterMembership.GROUP_REPLICATION
                                 : ClusterMembership.NONE,
                 new MySqlGrants(version, server.get("account")));
+    }
+
+    private BinlogReaders findBinlogReaders(ServerIdentity server, int connectedReplicas) throws SQLException {
+        BinlogReaders recent = recentThreads.find(server);
+        if (recent != null
+                && recent.connectedReplicas() == connectedReplicas
+                && Objects.equals(recent.replicas(), readReplicas())) {
+            return recent;
+        }
+        BinlogReaders latest = readBinlogReaders(connectedReplicas);
+        recentThreads.record(server, latest, sessionCount);
+        return latest;
+    }
+
+    private BinlogReaders readBinlogReaders(int connectedReplicas) throws SQLException {
+        List<DumpThread> threads = version.mariaDb() ? new ArrayList<>() : readDumpThreads();
+        List<ListedReplica> replicas = readReplicas();
+        int replicaCount = replicas == null ? 0 : replicas.size();
+        if (threads.size() > replicaCount) {
+            // A replica that has disconnected between the two queries has no row, but is not hidden.
+            threads.retainAll(readDumpThreads());
+        }
+        return new BinlogReaders(
+                replicas,
+                connectedReplicas,
+                List.copyOf(version.mariaDb() && replicaCount > 0 ? readDumpThreads() : threads));
     }
 
     private ServerIdentity toIdentity(Row server) {
@@ -178,7 +204,10 @@ final class MySqlReportReader {
     }
 
     private List<DumpThread> readDumpThreads() throws SQLException {
-        List<ProcessListRow> threads = connection.readProcessList(MySqlSessionList.Scope.NOT_IDLE, ProcessListRow::isBinlogDump).sessions();
+        MySqlSessionList.Listing listing =
+                connection.readProcessList(MySqlSessionList.Scope.NOT_IDLE, ProcessListRow::isBinlogDump);
+        sessionCount = listing.rowCount();
+        List<ProcessListRow> threads = listing.sessions();
         if (threads.size() > MAX_ROWS) {
             throw new SQLException("the server has more than " + MAX_ROWS + " readers of its binary log");
         }
@@ -192,8 +221,10 @@ final class MySqlReportReader {
         String ownUser = connection.readUserName();
         List<Client> readers = new ArrayList<>();
         Set<Client> usersOfSchemas = new HashSet<>();
-        for (ProcessListRow row :
-                connection.readProcessList(MySqlSessionList.Scope.ALL, session -> !session.user().equals(ownUser)).sessions()) {
+        for (ProcessListRow row : connection
+                .readProcessList(
+                        MySqlSessionList.Scope.ALL, session -> !session.user().equals(ownUser))
+                .sessions()) {
             if (row.isBinlogDump()) {
                 readers.add(Client.of(row));
             } else if (!row.database().isEmpty()) {

@@ -54,6 +54,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
     private final Supplier<Rules> rules;
     private final TimeSource moments;
     private final long createdMillis;
+    private final RecentDumpThreads recentDumpThreads;
     private final ServerPoller<MySqlReport> mySql;
     private final ServerPoller<PostgresReport> postgres;
     private final AtomicReference<KnownStandbys> standbys = new AtomicReference<>(KnownStandbys.NONE);
@@ -94,6 +95,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
                 store.probeDeadline(),
                 connections.shareOf(store.key().toString(), ConnectionBudget.Purpose.MONITORING),
                 moments);
+        this.recentDumpThreads = new RecentDumpThreads(moments);
         this.mySql = new ServerPoller<>(connector, this::readMySqlReport, moments);
         this.postgres = new ServerPoller<>(connector, PostgresReport::read, moments);
     }
@@ -102,7 +104,9 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
     private MySqlReport readMySqlReport(SqlConnection connection) throws SQLException {
         KnownCluster latest = published;
         return MySqlReportReader.read(
-                connection, latest == null || latest.servers().stream().noneMatch(KnownServer::isReplica));
+                connection,
+                latest == null || latest.servers().stream().noneMatch(KnownServer::isReplica),
+                recentDumpThreads);
     }
 
     @Override
@@ -167,6 +171,11 @@ public final class ReplicationDiscovery implements HostDiscoverySource {
             }
             expired = forgetsServers ? new AbsentMySqlServers(round, mySql).forgetExpired(absences) : List.of();
             result = new MySqlSearch(round, mySql, !login.isPrimaryConfigured()).run();
+            if (!result.problems().isEmpty()
+                    || result.hosts().stream().anyMatch(host -> mySql.reportOf(host) == null)) {
+                // A replica may have moved to another address, which only its dump thread shows.
+                recentDumpThreads.clear();
+            }
         } else {
             result = new PostgresSearch(round, postgres, Objects.requireNonNull(standbys.get())).run(hasOtherSeeds);
             expired = forgetsServers

@@ -104,6 +104,39 @@ class MySqlDiscoveryTest {
         assertThat(findHosts()).contains(replica.key());
     }
 
+    /** Runs one round a second, and returns how often the primary has sent its process list. */
+    private long countProcessListsIn(int seconds) {
+        long before = primary.countProcessLists();
+        for (int second = 0; second < seconds; second++) {
+            nowMillis.addAndGet(1000);
+            var _ = discovery.fetchHosts(Duration.ofMinutes(1));
+        }
+        return primary.countProcessLists() - before;
+    }
+
+    /** Regression: with 4,000 idle connections, discovery transferred 300 kB a second from each server. */
+    @Test
+    void longProcessListIsReadRarelyWhileNothingChanges() {
+        startDiscovery(primary);
+        assertThat(countProcessListsIn(5)).isEqualTo(5);
+        primary.server.idleSessions = 1000;
+        assertThat(countProcessListsIn(15)).isEqualTo(2);
+
+        spare.server = new Server(3, "u3", "db3");
+        spare.replicateFrom(primary);
+        assertThat(discovery.fetchHosts(Duration.ofMinutes(1)).hosts()).contains(spare.key());
+    }
+
+    @Test
+    void longProcessListIsReadInEachRoundWhileAReplicaDoesNotAnswer() {
+        primary.server.idleSessions = 1000;
+        startDiscovery(primary);
+        replica.server = null;
+        var _ = countProcessListsIn(1);
+
+        assertThat(countProcessListsIn(3)).isEqualTo(3);
+    }
+
     /** The empty server's problem was put on the primary, where the skip of the replica did not apply. */
     @Test
     void replicaThatIsRebuiltKeepsItsAddressUntilItReplicates() {

@@ -3,6 +3,8 @@ package dev.freno.server.sources.replication;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer;
 import dev.freno.server.stores.mysql.ScriptedMySqlServer.Answer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -25,6 +27,7 @@ final class ScriptedAddress implements AutoCloseable {
                 "00000000-0000-1000" + UUID.randomUUID().toString().substring(18);
         volatile List<List<String>> channels = List.of();
         volatile List<List<String>> replicas = List.of();
+        volatile int idleSessions;
         volatile Answer.Refusal refusal;
 
         Server(int id, String uuid, String hostName) {
@@ -36,6 +39,10 @@ final class ScriptedAddress implements AutoCloseable {
 
     InstanceKey key() {
         return listener.key();
+    }
+
+    long countProcessLists() {
+        return listener.queries().stream().filter("show processlist"::equals).count();
     }
 
     /** Connects this server to a source, which lists the server without a {@code report_host}. */
@@ -89,14 +96,15 @@ final class ScriptedAddress implements AutoCloseable {
         };
     }
 
-    /** Lists freno's own session, and a binlog dump thread for each replica. */
+    /** Lists freno's own session, a binlog dump thread for each replica, and the idle sessions. */
     private static Answer listSessions(Server server) {
         List<String> ownSession = List.of("1", "freno", "127.0.0.1", "", "Query", "0", "", "show processlist");
         List<String> dumpThread = List.of("2", REPLICATION_USER, "127.0.0.1", "", "Binlog Dump", "0", "", "");
-        return rows(
-                "Id User Host db Command Time State Info",
-                Stream.concat(Stream.of(ownSession), server.replicas.stream().map(_ -> dumpThread))
-                        .toList());
+        List<List<String>> sessions = new ArrayList<>(List.of(ownSession));
+        sessions.addAll(Collections.nCopies(server.replicas.size(), dumpThread));
+        sessions.addAll(
+                Collections.nCopies(server.idleSessions, List.of("3", "shop", "app1", "", "Sleep", "0", "", "")));
+        return rows("Id User Host db Command Time State Info", sessions);
     }
 
     private static Answer rows(String columns, List<List<String>> rows) {

@@ -34,7 +34,7 @@ class ServerPollerTest {
         var connections = ConnectionBudget.forService(moments).shareOf("shop", ConnectionBudget.Purpose.MONITORING);
         return new ServerPoller<>(
                 new DiscoveryConnector(login, Duration.ofSeconds(1), connections, moments),
-                MySqlReportReader::read,
+                connection -> MySqlReportReader.read(connection, false, new RecentDumpThreads(moments)),
                 moments);
     }
 

@@ -22,11 +22,13 @@ import org.slf4j.event.Level;
  */
 final class RaftJoinLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftJoinLoop.class);
-    private static final long PAUSE_MILLIS = 100;
+    /** Each poll costs a TLS handshake on both sides, which adds up on nodes with little CPU. */
+    private static final long PAUSE_MILLIS = 300;
+
     private static final long LONG_PAUSE_MILLIS = 1000;
 
     /** The number of polls after which the node polls less often, because it is probably waiting for an operator. */
-    private static final int QUICK_ROUNDS = 300;
+    private static final int QUICK_ROUNDS = 100;
 
     private static final long CLOSE_MILLIS = 3000;
 

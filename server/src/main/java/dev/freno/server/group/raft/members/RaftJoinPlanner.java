@@ -36,13 +36,13 @@ final class RaftJoinPlanner {
      * How many consecutive polls to wait for unreachable nodes before bootstrapping a new raft group without them. This
      * applies only if a majority of the nodes is reachable and has no raft data.
      */
-    static final int ROUNDS_FOR_UNREACHABLE = 40;
+    static final int ROUNDS_FOR_UNREACHABLE = 15;
 
     /**
      * For how many polls a node delays the bootstrap of a new raft group, so that the other nodes can observe that it
      * has no data either. Otherwise they would conclude that they had lost theirs.
      */
-    static final int ROUNDS_TO_BE_SEEN = 10;
+    static final int ROUNDS_TO_BE_SEEN = 5;
 
     private final ConfiguredMembers configured;
     private final Set<InstanceKey> seenEmpty = new HashSet<>();

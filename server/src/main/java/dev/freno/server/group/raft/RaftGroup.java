@@ -254,7 +254,9 @@ public final class RaftGroup implements Group {
                 announceFromNanos = now.nanos() + ANNOUNCE_EVERY.toNanos();
                 proposals.appendLeadershipLogEntry(announcement);
             }
-            diagnosis.observe(status().leader() != null || handover.isInProgress(), now.nanos());
+            if (node.isRaftGroupRunning()) {
+                diagnosis.observe(status().leader() != null || handover.isInProgress(), now.nanos());
+            }
         } finally {
             notifier.notifyChanges(now);
         }

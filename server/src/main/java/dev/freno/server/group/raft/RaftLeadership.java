@@ -55,6 +55,9 @@ final class RaftLeadership implements QuorumTracker.Listener {
 
     private static final Duration RECENT_REPLY_WINDOW = Duration.ofSeconds(1);
     private static final Duration NOTE_LIMIT = Duration.ofSeconds(1);
+    /** Longer than any commit, because no node leads until the announcement is committed. A deposed leader stops waiting. */
+    private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofMinutes(1);
+
     private static final long POLL_NANOS = 2_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftLeadership.class);
@@ -288,7 +291,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         // No follower became leader. Before leading again, announce this node in the raft log, which revokes the entry
         // that released its lease. Ratis rejects writes while a transfer is in progress, so retry.
         while (node.isLeaderReady() && !Thread.currentThread().isInterrupted()) {
-            if (commitLeadershipLogEntry(announcement)) {
+            if (commitLeadershipLogEntry(announcement, ANNOUNCEMENT_LIMIT)) {
                 LOG.warn("none of {} took over leadership; {} remains the leader", successors, members.ownName());
                 quorum.askForPromises();
                 lease.resume();
@@ -331,7 +334,8 @@ final class RaftLeadership implements QuorumTracker.Listener {
         long begunNanos = moments.now().nanos();
         handover.beginHandover(members.ownName());
         // Record in the raft log that the lease is released, so that the next leader need not wait for it to expire.
-        boolean isReleaseCommitted = commitLeadershipLogEntry(new LeadershipLogEntry.LeaseRelease(members.ownName()));
+        boolean isReleaseCommitted =
+                commitLeadershipLogEntry(new LeadershipLogEntry.LeaseRelease(members.ownName()), NOTE_LIMIT);
         Duration commitTime = Duration.ofNanos(moments.now().nanos() - begunNanos);
         long deadline = begunNanos + tuning.handOverTimeout(commitTime).toNanos();
         LOG.debug(
@@ -365,8 +369,8 @@ final class RaftLeadership implements QuorumTracker.Listener {
         return leader != null && !leader.equals(members.ownName());
     }
 
-    private boolean commitLeadershipLogEntry(LeadershipLogEntry note) {
-        return awaitSuccessfulReply(() -> node.appendEntry(LeadershipLogEntry.encode(note)), NOTE_LIMIT);
+    private boolean commitLeadershipLogEntry(LeadershipLogEntry note, Duration limit) {
+        return awaitSuccessfulReply(() -> node.appendEntry(LeadershipLogEntry.encode(note)), limit);
     }
 
     private static boolean awaitSuccessfulReply(Supplier<CompletableFuture<RaftClientReply>> request, Duration limit) {

@@ -49,6 +49,26 @@ public final class FollowerElections {
         RaftServerImpl server = (RaftServerImpl) division;
         synchronized (server) {
             server.getRole().setLeaderElectionPause(false);
+            restartIfCandidate(server);
+        }
+    }
+
+    /**
+     * Ends a candidate's election, and then handles a message that makes the candidate a follower. Ratis would delay its
+     * reply until that election has given up on each silent member, which takes up to the longest election timeout.
+     */
+    public static void abandonFor(RaftServer.Division division, Runnable handleMessage) {
+        RaftServerImpl server = (RaftServerImpl) division;
+        var _ = server.getRole().shutdownLeaderElection();
+        try {
+            handleMessage.run();
+        } finally {
+            restartIfCandidate(server);
+        }
+    }
+
+    private static void restartIfCandidate(RaftServerImpl server) {
+        synchronized (server) {
             if (server.getInfo().isCandidate()) {
                 var _ = server.getRole().shutdownLeaderElection();
                 server.getRole().startLeaderElection(server, false);

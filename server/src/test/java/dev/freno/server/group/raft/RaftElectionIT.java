@@ -1,5 +1,6 @@
 package dev.freno.server.group.raft;
 
+import static dev.freno.lab.Eventually.eventually;
 import static dev.freno.server.group.raft.RatisInternals.currentTermOf;
 import static dev.freno.server.group.raft.RatisInternals.serverOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,8 +11,15 @@ import dev.freno.server.group.raft.ratis.RaftNode;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -24,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class RaftElectionIT {
     private static final String VOTE_HOOK = "RaftServerImpl.requestVote";
+    private static final String START_HOOK = "RaftServerImpl.startLeaderElection";
+    private static final String APPEND_HOOK = "RaftServerImpl.appendEntries";
 
     @TempDir
     private Path directory;
@@ -59,13 +69,7 @@ final class RaftElectionIT {
             int candidate = nodes.findFollower();
             int voter = 3 - leader - candidate;
             long term = currentTermOf(nodes.runningNode(leader));
-            RequestVoteRequestProto vote = RequestVoteRequestProto.newBuilder()
-                    .setCandidateTerm(term + 1)
-                    .setServerRequest(RaftRpcRequestProto.newBuilder()
-                            .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(ConfiguredMembers.GROUP))
-                            .setRequestorId(peerIdOf(nodes, candidate).toByteString())
-                            .setReplyId(peerIdOf(nodes, voter).toByteString()))
-                    .build();
+            RequestVoteRequestProto vote = voteRequest(nodes, candidate, voter, term + 1);
 
             assertThatThrownBy(() -> serverOf(nodes.runningNode(candidate))
                             .getServerRpc()
@@ -78,6 +82,86 @@ final class RaftElectionIT {
             assertThat(currentTermOf(nodes.runningNode(voter))).isEqualTo(term);
             assertThat(currentTermOf(nodes.runningNode(candidate))).isEqualTo(term);
         }
+    }
+
+    /** Regression: the candidate answered only after its own election had given up on the frozen leader, up to 4 s later. */
+    @Test
+    void candidateVotesWhileItsOwnElectionAwaitsASilentMember() throws Exception {
+        CountDownLatch hasAsked = new CountDownLatch(1);
+        Semaphore replies = new Semaphore(0);
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
+            int oldLeader = nodes.awaitLeader();
+            int candidate = nodes.findFollower();
+            int rival = 3 - oldLeader - candidate;
+            long term = currentTermOf(nodes.runningNode(candidate));
+            ((RaftNode) RatisInternals.readField(nodes.runningNode(rival), "node")).pauseElections();
+
+            CodeInjectionForTesting.put(VOTE_HOOK, (voter, _, _) -> {
+                if (voter.toString().equals(nodes.raftAddressOf(rival))) {
+                    hasAsked.countDown();
+                    replies.acquireUninterruptibly();
+                }
+                return true;
+            });
+            nodes.close(oldLeader);
+            assertThat(hasAsked.await(1, TimeUnit.MINUTES)).isTrue();
+            Object role = RatisInternals.callMethod(
+                    serverOf(nodes.runningNode(candidate)).getDivision(ConfiguredMembers.GROUP), "getRole");
+            Object running = ((AtomicReference<?>) RatisInternals.readField(role, "leaderElection")).get();
+            // The election now seems never to end, so a vote that waits for it never comes.
+            RatisInternals.writeField(running, "stopped", new CompletableFuture<Void>() {
+                @Override
+                public boolean complete(Void nothing) {
+                    return false;
+                }
+            });
+
+            RequestVoteReplyProto reply = serverOf(nodes.runningNode(rival))
+                    .getServerRpc()
+                    .requestVote(voteRequest(nodes, rival, candidate, term + 1));
+
+            assertThat(reply.getTerm()).isEqualTo(term + 1);
+            replies.release(1000);
+        } finally {
+            replies.release(1000);
+            CodeInjectionForTesting.remove(VOTE_HOOK);
+        }
+    }
+
+    /** Regression: each attempt to announce the leader again gave up after a second, so nobody led from then on. */
+    @Test
+    void leaderResumesAfterAFailedTransferEvenIfCommitsAreSlow() throws Exception {
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
+            int leader = nodes.awaitLeader();
+            RaftGroup group = nodes.runningNode(leader);
+            CodeInjectionForTesting.put(START_HOOK, (_, _, _) -> {
+                throw new IllegalStateException("the test refuses the transfer");
+            });
+            CodeInjectionForTesting.put(APPEND_HOOK, (_, _, arguments) -> {
+                if (((AppendEntriesRequestProto) arguments[1]).getEntriesCount() > 0) {
+                    LockSupport.parkNanos(Duration.ofMillis(1200).toNanos());
+                }
+                return true;
+            });
+
+            assertThat(group.queryStateMachine("transfer").get()).isEqualTo("ok");
+
+            eventually("the lease is suspended", () -> !group.isLeader());
+            assertThat(nodes.awaitLeader()).isEqualTo(leader);
+        } finally {
+            CodeInjectionForTesting.remove(START_HOOK);
+            CodeInjectionForTesting.remove(APPEND_HOOK);
+        }
+    }
+
+    private static RequestVoteRequestProto voteRequest(RaftNodes nodes, int candidate, int voter, long term) {
+        return RequestVoteRequestProto.newBuilder()
+                .setCandidateTerm(term)
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(ConfiguredMembers.GROUP))
+                        .setRequestorId(peerIdOf(nodes, candidate).toByteString())
+                        .setReplyId(peerIdOf(nodes, voter).toByteString()))
+                .build();
     }
 
     private static Object connection(RaftNodes nodes, int from, int to) throws Exception {

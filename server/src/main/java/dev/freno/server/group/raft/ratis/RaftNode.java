@@ -20,8 +20,10 @@ import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
@@ -164,7 +166,11 @@ public final class RaftNode implements AutoCloseable {
             @Override
             public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
                 return builder.intercept(new RaftPortInterceptor(
-                                promise, RaftNode.this::lastFlushedIndex, onMessage, isHandingOver))
+                                promise,
+                                RaftNode.this::handleAsFollower,
+                                RaftNode.this::lastFlushedIndex,
+                                onMessage,
+                                isHandingOver))
                         .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
                         .channelType(NioServerSocketChannel.class)
                         .bossEventLoopGroup(loop)
@@ -280,6 +286,23 @@ public final class RaftNode implements AutoCloseable {
     private long currentTerm() {
         DivisionInfo divisionInfo = info;
         return divisionInfo == null ? Long.MAX_VALUE : divisionInfo.getCurrentTerm();
+    }
+
+    /** Runs the handler of a message. A candidate first abandons its election if the message makes it a follower. */
+    private void handleAsFollower(Object message, Runnable handler) {
+        DivisionInfo divisionInfo = info;
+        boolean endsCandidacy = divisionInfo != null
+                && divisionInfo.isCandidate()
+                && switch (message) {
+                    case AppendEntriesRequestProto entries -> entries.getLeaderTerm() >= divisionInfo.getCurrentTerm();
+                    case RequestVoteRequestProto vote -> vote.getCandidateTerm() > divisionInfo.getCurrentTerm();
+                    default -> false;
+                };
+        if (endsCandidacy) {
+            FollowerElections.abandonFor(ratisServerForGroup(), handler);
+        } else {
+            handler.run();
+        }
     }
 
     /** Returns how long this follower has not heard from a leader or a candidate; zero for any other node. */

@@ -3,6 +3,7 @@ package dev.freno.server.group.raft.ratis;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -63,6 +64,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean refusedBefore = new AtomicBoolean();
     private final VotePromise promise;
+    private final BiConsumer<Object, Runnable> asFollower;
     private final LongSupplier onDisk;
     private final Consumer<Object> onMessage;
     private final Predicate<String> isHandingOver;
@@ -70,13 +72,19 @@ final class RaftPortInterceptor implements ServerInterceptor {
     /**
      * Creates the interceptor of the raft port.
      *
+     * @param asFollower runs the handler of a message that may make this node a follower
      * @param onDisk supplies the index of the last log entry that is flushed to disk
      * @param onMessage receives each message from another node before Ratis handles it; must not block
      * @param isHandingOver whether the named member is giving leadership away; must not block
      */
     RaftPortInterceptor(
-            VotePromise promise, LongSupplier onDisk, Consumer<Object> onMessage, Predicate<String> isHandingOver) {
+            VotePromise promise,
+            BiConsumer<Object, Runnable> asFollower,
+            LongSupplier onDisk,
+            Consumer<Object> onMessage,
+            Predicate<String> isHandingOver) {
         this.promise = promise;
+        this.asFollower = asFollower;
         this.onDisk = onDisk;
         this.onMessage = onMessage;
         this.isHandingOver = isHandingOver;
@@ -89,7 +97,8 @@ final class RaftPortInterceptor implements ServerInterceptor {
         AckOnlyIfFlushedCall<Q, A> answers = new AckOnlyIfFlushedCall<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(answers, headers)) {
             private boolean refused;
-            private boolean isPreVote;
+            /** The request of a unary call. */
+            private Object lastMessage = "";
 
             @Override
             public void onMessage(Q message) {
@@ -97,7 +106,9 @@ final class RaftPortInterceptor implements ServerInterceptor {
                     return;
                 }
                 onMessage.accept(message);
-                isPreVote = message instanceof RequestVoteRequestProto vote && vote.getPreVote();
+                if (votes) {
+                    lastMessage = message;
+                }
                 if (message instanceof AppendEntriesRequestProto request) {
                     promise.onAppendEntries(request);
                 }
@@ -116,9 +127,12 @@ final class RaftPortInterceptor implements ServerInterceptor {
                 } else if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() == 0) {
                     // Raft heartbeats write nothing, so they skip the lock that serializes appends and votes. They must
                     // still arrive while a snapshot is being written.
-                    super.onMessage(withProvenCommitIndex(message));
+                    asFollower.accept(message, () -> super.onMessage(withProvenCommitIndex(message)));
+                } else if (votes) {
+                    super.onMessage(message);
                 } else {
-                    runUnderLock(() -> super.onMessage(withProvenCommitIndex(message)));
+                    runUnderLock(
+                            () -> asFollower.accept(message, () -> super.onMessage(withProvenCommitIndex(message))));
                 }
             }
 
@@ -127,11 +141,11 @@ final class RaftPortInterceptor implements ServerInterceptor {
                 if (refused) {
                     return;
                 }
-                if (isPreVote) {
+                if (lastMessage instanceof RequestVoteRequestProto vote && vote.getPreVote()) {
                     runUnderLock(super::onHalfClose);
                 } else if (votes) {
                     runUnderLock(() -> {
-                        if (!promise.runUnlessPromised(super::onHalfClose)) {
+                        if (!promise.runUnlessPromised(() -> asFollower.accept(lastMessage, super::onHalfClose))) {
                             answers.close(
                                     Status.ABORTED.withDescription("this node still follows its leader"),
                                     new Metadata());

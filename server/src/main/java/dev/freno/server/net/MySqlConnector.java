@@ -42,7 +42,13 @@ public final class MySqlConnector {
      * @throws IllegalArgumentException naming the CA file, if that file cannot be used
      */
     public MySqlConnector(Account account, Duration limit, int maxAnswerBytes, TimeSource moments) {
-        this(account, ConfiguredLogins.forMySql(account, LoginTimeout.LIKE_A_QUERY), limit, maxAnswerBytes, moments);
+        this(account, limit, LoginTimeout.LIKE_A_QUERY, maxAnswerBytes, moments);
+    }
+
+    /** Prepares logins with a configured account, which may take longer than the limit of a response. */
+    public MySqlConnector(
+            Account account, Duration limit, LoginTimeout loginTimeout, int maxAnswerBytes, TimeSource moments) {
+        this(account, ConfiguredLogins.forMySql(account, loginTimeout), limit, maxAnswerBytes, moments);
     }
 
     /**

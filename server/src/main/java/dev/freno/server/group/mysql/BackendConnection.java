@@ -23,7 +23,8 @@ final class BackendConnection {
     private static final long SKIP_VALIDATION_NANOS = Duration.ofMillis(400).toNanos();
 
     private final BackendConnector backend;
-    private final Duration timeout;
+    private final Duration responseTimeout;
+    private final Duration operationTimeout;
     private long answeredNanos;
     private volatile @Nullable MySqlConnection connection;
     private volatile boolean isClosed;
@@ -36,11 +37,18 @@ final class BackendConnection {
     /**
      * Creates the backend connection without opening it yet.
      *
-     * @param timeout the timeout of each operation, and separately of connecting and of each round trip of the login
+     * @param responseTimeout the timeout of connecting, and of each round trip
+     * @param operationTimeout the timeout of all statements of one operation together
      */
-    BackendConnection(BackendConnector backend, Duration timeout) {
+    BackendConnection(BackendConnector backend, Duration responseTimeout, Duration operationTimeout) {
         this.backend = backend;
-        this.timeout = timeout;
+        this.responseTimeout = responseTimeout;
+        this.operationTimeout = operationTimeout;
+    }
+
+    /** Creates a backend connection whose operations may take no longer than a single response. */
+    BackendConnection(BackendConnector backend, Duration timeout) {
+        this(backend, timeout, timeout);
     }
 
     /**
@@ -48,10 +56,15 @@ final class BackendConnection {
      * statements is rethrown as {@link SQLException}, like a server error.
      */
     <T> T run(SqlOperation<T> work) throws SQLException {
-        if (isClosed) {
-            throw new SQLException("the group is closed");
-        }
-        MySqlConnection open = ensureConnected();
+        return run(operationTimeout, work);
+    }
+
+    /** Like {@link #run(SqlOperation)}, but with another timeout for this operation. */
+    <T> T run(Duration timeout, SqlOperation<T> work) throws SQLException {
+        return runOn(ensureConnected(timeout), timeout, work);
+    }
+
+    private <T> T runOn(MySqlConnection open, Duration timeout, SqlOperation<T> work) throws SQLException {
         // The driver's timeout applies to each round trip; this timeout covers the whole operation.
         CompletableFuture<Void> end =
                 new CompletableFuture<Void>().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -75,20 +88,35 @@ final class BackendConnection {
         }
     }
 
-    /** Returns a working connection, and reconnects if the server has closed the previous connection or has failed. */
-    private MySqlConnection ensureConnected() throws SQLException {
+    /**
+     * Returns a working connection, and reconnects if the server has closed the previous connection or has failed.
+     *
+     * @param pingTimeout how long to wait for a sign of life on the existing connection
+     */
+    MySqlConnection ensureConnected(Duration pingTimeout) throws SQLException {
+        if (isClosed) {
+            throw new SQLException("the group is closed");
+        }
         MySqlConnection open = connection;
         if (open == null
-                || (backend.nowNanos() - answeredNanos > SKIP_VALIDATION_NANOS
-                        && !open.jdbcConnection().isValid(1))) {
+                || (backend.nowNanos() - answeredNanos > SKIP_VALIDATION_NANOS && !answersPing(open, pingTimeout))) {
             abortConnection();
-            open = backend.connect(timeout);
+            open = backend.connect(responseTimeout);
+            answeredNanos = backend.nowNanos();
             connection = open;
             if (isClosed) {
                 abortConnection();
             }
         }
         return open;
+    }
+
+    private boolean answersPing(MySqlConnection open, Duration timeout) {
+        try {
+            return runOn(open, timeout, jdbc -> jdbc.isValid(1));
+        } catch (SQLException late) {
+            return false;
+        }
     }
 
     private void abortConnection() {

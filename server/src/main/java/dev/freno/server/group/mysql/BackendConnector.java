@@ -7,6 +7,7 @@ import dev.freno.server.config.PemFiles;
 import dev.freno.server.config.PemFiles.PemException;
 import dev.freno.server.net.Backoff;
 import dev.freno.server.net.ConnectionBudget;
+import dev.freno.server.net.LoginTimeout;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlConnector;
 import dev.freno.server.net.MySqlFailure;
@@ -38,11 +39,11 @@ final class BackendConnector {
 
     /**
      * The session settings of each backend connection: UTC, strict mode so that oversized values fail instead of being
-     * truncated, lock waits of at most 1 s, and a {@code wait_timeout} of 5 s so that the server releases the locks of
-     * a dead node.
+     * truncated, short lock waits, and a {@code wait_timeout} of 5 s so that the server releases the locks of a dead
+     * node. A wait for a row lock may take 2 s, because commands and renewals wait for each other's commits.
      */
     private static final String SESSION_SETTINGS = "SET SESSION time_zone = '+00:00', sql_mode ="
-            + " 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', innodb_lock_wait_timeout = 1, lock_wait_timeout = 1,"
+            + " 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', innodb_lock_wait_timeout = 2, lock_wait_timeout = 1,"
             + " wait_timeout = 5, autocommit = 1";
 
     private static final Logger LOG = LoggerFactory.getLogger(BackendConnector.class);
@@ -50,6 +51,7 @@ final class BackendConnector {
     private final InstanceKey address;
     private final MySqlConnector.Account account;
     private final String session;
+    private final LoginTimeout loginTimeout;
     private final TimeSource moments;
     private final ConnectionBudget.Share connections;
     private @Nullable FutureTask<InetAddress> lookup;
@@ -62,6 +64,11 @@ final class BackendConnector {
      * @throws IllegalArgumentException if the CA file for TLS is unreadable; the message names the file
      */
     BackendConnector(NodeGroupSettings.MySqlBackend settings, TimeSource moments) {
+        this(settings, LoginTimeout.DEFAULT, moments);
+    }
+
+    BackendConnector(NodeGroupSettings.MySqlBackend settings, Duration loginTimeout, TimeSource moments) {
+        this.loginTimeout = new LoginTimeout(loginTimeout, "");
         this.address = new InstanceKey(settings.host(), settings.port());
         this.account =
                 new MySqlConnector.Account(settings.user(), settings.password(), settings.schema(), "", settings.tls());
@@ -79,7 +86,7 @@ final class BackendConnector {
         }
     }
 
-    /** Connects and logs in to the backend. Blocks; the timeout applies separately to each round trip. */
+    /** Connects and logs in to the backend. Blocks; the timeout applies separately to each round trip, but the login may take longer. */
     MySqlConnection connect(Duration timeout) throws SQLException {
         long beganNanos = beginConnectAttempt();
         try {
@@ -106,7 +113,7 @@ final class BackendConnector {
     private MySqlConnection logIn(Duration timeout) throws SQLException {
         return connections.call(() -> {
             try {
-                return new MySqlConnector(account, timeout, MAX_ANSWER_BYTES, moments).connect(address);
+                return new MySqlConnector(account, timeout, loginTimeout, MAX_ANSWER_BYTES, moments).connect(address);
             } catch (IOException unreachable) {
                 throw new SQLException(unreachable);
             }

@@ -107,7 +107,7 @@ final class HeartbeatTable {
                 isSelf ? null : service.sinceSeen());
     }
 
-    /** Writes this node's heartbeat and reads those of the other nodes. Blocks for a few seconds at most. */
+    /** Writes this node's heartbeat and reads those of the other nodes. Blocks. */
     void sendHeartbeatAndPollPeers() {
         if (hasLeft) {
             return;

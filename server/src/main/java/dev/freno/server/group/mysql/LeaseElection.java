@@ -48,6 +48,8 @@ final class LeaseElection {
     private final BackendErrors failures;
     private final TakeoverTimer observation = new TakeoverTimer(LeaseTable.LEASE_DURATION);
     private final DuplicateNameDetector duplicateNames;
+    private final RenewalTimeout renewalTimeout = new RenewalTimeout();
+    private final LateRenewalLog lateRenewals = new LateRenewalLog();
     private volatile LeaseSnapshot view = LeaseSnapshot.NONE;
     private boolean isCandidate = true;
     private boolean isHeld;
@@ -63,6 +65,7 @@ final class LeaseElection {
     private String writtenTimestamp = UNKNOWN;
 
     private long claimFromNanos;
+    private long lastAttemptEndNanos;
 
     /**
      * This node's latest observation of the lease row.
@@ -115,12 +118,12 @@ final class LeaseElection {
     }
 
     /**
-     * Renews the lease if this node holds it; otherwise reads the lease row and takes it if allowed. Blocks for a few
-     * seconds at most.
+     * Renews the lease if this node holds it; otherwise reads the lease row and takes it if allowed. Blocks.
      */
     void renewOrAcquireLease() {
         isFailing = !failures.runAndLogFailure(isHeld ? this::renewLease : this::tryAcquireLease);
         long now = nowNanos();
+        lastAttemptEndNanos = now;
         lastSuccessNanos = isFailing ? lastSuccessNanos : now;
         hasHadLeader |= isHeld || (view.holder() != null && !self.serviceId().equals(view.holder()));
         isElectionUnavailable = isFailing
@@ -138,25 +141,57 @@ final class LeaseElection {
     }
 
     private void renewLease() throws SQLException {
+        long startNanos = nowNanos();
+        // Connect first, so that a slow login does not use up the claim, which counts from before the write.
+        table.ensureConnected(renewalTimeout.current());
         long sentNanos = nowNanos();
-        int epoch = lease.epoch();
-        // Until the previous renewal expires, no other node can have taken the lease row, so the UPDATE needs to match
-        // only this node's name.
-        boolean isClaimValid = sentNanos - lastRenewalSentNanos < CLAIM_DURATION.toNanos();
-        String renewed = isClaimValid ? table.renewLease() : table.renewIfUnchanged(writtenTimestamp);
-        if (renewed != null) {
-            if (nowNanos() - (isClaimValid ? lastRenewalSentNanos : sentNanos) < CLAIM_DURATION.toNanos()) {
-                recordRenewal(sentNanos, epoch, renewed);
-            } else {
-                // The renewal's response came after the lease could have expired, so the last_seen_active value that
-                // was read back may have been written by another process with the same name.
-                writtenTimestamp = UNKNOWN;
-            }
-            return;
+        long previousSentNanos = lastRenewalSentNanos;
+        try {
+            writeRenewal(sentNanos);
+        } finally {
+            renewalTimeout.recordWrite(nowNanos() - sentNanos);
         }
+        if (isClaimValid(previousSentNanos)) {
+            lateRenewals.recordPunctualRenewal();
+        } else if (!isFailing) {
+            lateRenewals.recordLateRenewal(new LateRenewalLog.RenewalTimes(
+                    Duration.ofNanos(startNanos - lastAttemptEndNanos),
+                    Duration.ofNanos(sentNanos - startNanos),
+                    Duration.ofNanos(nowNanos() - sentNanos)));
+        }
+    }
+
+    private void writeRenewal(long sentNanos) throws SQLException {
+        int epoch = lease.epoch();
+        // An unchanged row proves that no other process has held the lease, even if the previous claim ends meanwhile.
+        String renewed = table.renewIfUnchanged(writtenTimestamp, renewalTimeout.current());
+        long proofSentNanos = sentNanos;
+        if (renewed == null && isClaimValid(lastRenewalSentNanos)) {
+            // The row may have been changed by a renewal whose response was lost. Until the previous claim ends, no
+            // other node can have taken the row, so the UPDATE needs to match only this node's name.
+            renewed = table.renewLease(renewalTimeout.current());
+            proofSentNanos = lastRenewalSentNanos;
+        }
+        if (renewed == null) {
+            giveUpLostLease();
+        } else if (isClaimValid(proofSentNanos)) {
+            recordRenewal(sentNanos, epoch, renewed);
+        } else {
+            // The renewal's response came after the lease could have expired, so the last_seen_active value that
+            // was read back may have been written by another process with the same name.
+            writtenTimestamp = UNKNOWN;
+        }
+    }
+
+    /** Returns whether a successful write that was sent at the given time still entitles this node to lead. */
+    private boolean isClaimValid(long sentNanos) {
+        return nowNanos() - sentNanos < CLAIM_DURATION.toNanos();
+    }
+
+    private void giveUpLostLease() {
         lease.shortenTo(LeaderLease.DISTANT_PAST);
         isHeld = false;
-        if (isClaimValid) {
+        if (isClaimValid(lastRenewalSentNanos)) {
             LOG.warn("the lease of domain '{}' was taken from this node, or deleted, before it ran out", self.domain());
         } else {
             LOG.warn(
@@ -193,6 +228,7 @@ final class LeaseElection {
         if (taken == null) {
             return;
         }
+        renewalTimeout.recordWrite(nowNanos() - sentNanos);
         observation.clearLastReadLeaseRow();
         claimFromNanos = sentNanos;
         if (row == null) {
@@ -203,7 +239,7 @@ final class LeaseElection {
                     self.domain(),
                     LeaseTable.LEASE_DURATION.toSeconds());
         }
-        if (nowNanos() - sentNanos < CLAIM_DURATION.toNanos()) {
+        if (isClaimValid(sentNanos)) {
             isHeld = true;
             recordRenewal(sentNanos, epoch, taken);
         }

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 record LeaseTable(BackendConnection backendConnection, BackendNodeIdentity self) {
     static final Duration LEASE_DURATION = Duration.ofSeconds(5);
-    static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** The timeout of an operation on the lease row. A later response could not prove a lease. */
+    static final Duration TIMEOUT = LeaseElection.CLAIM_DURATION;
 
     private static final String RELEASED = "'1970-01-01 00:00:01'";
     static final String EXPIRED =
@@ -45,6 +47,11 @@ record LeaseTable(BackendConnection backendConnection, BackendNodeIdentity self)
     private static final String HOLDER =
             "select convert(service_id using utf8mb4) from service_election" + " where domain = ? for update";
 
+    /** Tests the connection, and logs in again if the backend does not answer within the given time. */
+    void ensureConnected(Duration pingTimeout) throws SQLException {
+        var _ = backendConnection.ensureConnected(pingTimeout);
+    }
+
     /** Reads the lease row of this node's domain; null if the row does not exist. */
     @Nullable LeaseRow readLease() throws SQLException {
         List<LeaseRow> rows = backendConnection.run(
@@ -63,7 +70,7 @@ record LeaseTable(BackendConnection backendConnection, BackendNodeIdentity self)
     /** Inserts the missing lease row. Returns the stored timestamp, or null if another node inserted the row first. */
     @Nullable String insertLease() throws SQLException {
         try {
-            return writeLeaseRow(INSERT, self.domain(), self.shareDomain(), self.serviceId());
+            return writeLeaseRow(TIMEOUT, INSERT, self.domain(), self.shareDomain(), self.serviceId());
         } catch (SQLException e) {
             if (BackendErrors.isDuplicateKey(e)) {
                 return null;
@@ -78,23 +85,29 @@ record LeaseTable(BackendConnection backendConnection, BackendNodeIdentity self)
      */
     @Nullable String takeOverLease(LeaseRow seen) throws SQLException {
         return writeLeaseRow(
-                TAKE, self.serviceId(), self.shareDomain(), self.domain(), seen.holder(), seen.lastSeenActive());
+                TIMEOUT,
+                TAKE,
+                self.serviceId(),
+                self.shareDomain(),
+                self.domain(),
+                seen.holder(),
+                seen.lastSeenActive());
     }
 
     /**
      * Renews the leader lease if its row has this node's name, whichever process wrote the row. Returns the new
      * {@code last_seen_active}, or null if no row matched.
      */
-    @Nullable String renewLease() throws SQLException {
-        return writeLeaseRow(RENEW, self.shareDomain(), self.domain(), self.serviceId());
+    @Nullable String renewLease(Duration timeout) throws SQLException {
+        return writeLeaseRow(timeout, RENEW, self.shareDomain(), self.domain(), self.serviceId());
     }
 
     /**
      * Renews the leader lease only if its row is exactly as this process last wrote it. Returns the new
      * {@code last_seen_active}, or null if no row matched.
      */
-    @Nullable String renewIfUnchanged(String written) throws SQLException {
-        return writeLeaseRow(RESUME, self.shareDomain(), self.domain(), self.serviceId(), written);
+    @Nullable String renewIfUnchanged(String written, Duration timeout) throws SQLException {
+        return writeLeaseRow(timeout, RESUME, self.shareDomain(), self.domain(), self.serviceId(), written);
     }
 
     /**
@@ -109,9 +122,10 @@ record LeaseTable(BackendConnection backendConnection, BackendNodeIdentity self)
     }
 
     /** Runs a statement on the lease row, and returns the stored {@code last_seen_active}; null if no row matched. */
-    private @Nullable String writeLeaseRow(String sql, Object... values) throws SQLException {
-        List<String> written =
-                backendConnection.run(connection -> JdbcStatements.executeUpdate(connection, sql, values) == 1
+    private @Nullable String writeLeaseRow(Duration timeout, String sql, Object... values) throws SQLException {
+        List<String> written = backendConnection.run(
+                timeout,
+                connection -> JdbcStatements.executeUpdate(connection, sql, values) == 1
                         ? JdbcStatements.queryRows(
                                 connection, WRITTEN, row -> row.getString(1), self.domain(), self.serviceId())
                         : List.of());

@@ -43,8 +43,12 @@ public final class MySqlGroup implements Group {
     private static final Duration CLOSE = Duration.ofSeconds(1);
     private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(100);
     private static final Duration PURGE = Duration.ofSeconds(60);
-    private static final Duration RULES_LIMIT = Duration.ofSeconds(2);
-    private static final Duration HEALTH_LIMIT = Duration.ofSeconds(1);
+
+    /** The timeout of each statement for rules and heartbeats, which may wait for another commit before its own. */
+    private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(3);
+
+    /** The timeout of a command, a reload or a purge, which take up to twenty round trips. */
+    private static final Duration OPERATION_LIMIT = Duration.ofSeconds(12);
 
     private final BackendNodeIdentity self;
     private final boolean forced;
@@ -92,8 +96,8 @@ public final class MySqlGroup implements Group {
         events = new BackgroundWorker("freno-mysql-events", moments);
         copyThread = new BackgroundWorker("freno-mysql-copy", moments);
         leaseLink = new BackendConnection(backend, LeaseTable.TIMEOUT);
-        rulesLink = new BackendConnection(backend, RULES_LIMIT);
-        healthLink = new BackendConnection(backend, HEALTH_LIMIT);
+        rulesLink = new BackendConnection(backend, RESPONSE_LIMIT, OPERATION_LIMIT);
+        healthLink = new BackendConnection(backend, RESPONSE_LIMIT, OPERATION_LIMIT);
         String name = backend.toString();
         ruleStore = new BackendRuleStore(
                 rulesLink, self, lease, moments, rulesThread, events, listener::rulesChanged, name);

@@ -35,7 +35,7 @@ class BackendConnectorTest {
     private volatile boolean isFrozen;
     private final ServerSocket server = listen();
     private final BackendConnector backend =
-            new BackendConnector(settings(TlsSettings.DISABLED), () -> new Moment(nanos.get(), 0));
+            new BackendConnector(settings(TlsSettings.DISABLED), Duration.ZERO, () -> new Moment(nanos.get(), 0));
 
     private ServerSocket listen() {
         try {

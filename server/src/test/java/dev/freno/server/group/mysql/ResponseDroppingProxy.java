@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP proxy in front of a database server that drops the response to the next request containing a given text, and
- * all later responses on that connection.
+ * all later responses on that connection. The proxy can also delay logins.
  */
 final class ResponseDroppingProxy implements AutoCloseable {
     private static final InetAddress LOCALHOST = InetAddress.ofLiteral("127.0.0.1");
@@ -24,6 +25,7 @@ final class ResponseDroppingProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final AtomicReference<@Nullable String> marker = new AtomicReference<>();
+    private volatile Duration loginDelay = Duration.ZERO;
 
     ResponseDroppingProxy(int target) throws IOException {
         this.target = target;
@@ -38,6 +40,11 @@ final class ResponseDroppingProxy implements AutoCloseable {
     /** Drops the server's response to the next request that contains this text. */
     void dropResponseTo(String text) {
         marker.set(text);
+    }
+
+    /** Delays the server's greeting on each new connection, as a slow reverse look-up of the client's name does. */
+    void delayLogins(Duration delay) {
+        loginDelay = delay;
     }
 
     boolean hasDroppedResponse() {
@@ -65,6 +72,7 @@ final class ResponseDroppingProxy implements AutoCloseable {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             byte[] bytes = new byte[8192];
+            Thread.sleep(requests ? Duration.ZERO : loginDelay);
             for (int n = in.read(bytes); n >= 0; n = in.read(bytes)) {
                 if (requests) {
                     dropResponsesIfRequestMatches(new String(bytes, 0, n, StandardCharsets.ISO_8859_1), lost);
@@ -73,7 +81,7 @@ final class ResponseDroppingProxy implements AutoCloseable {
                     out.write(bytes, 0, n);
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException | InterruptedException e) {
             // The client or the server has closed the connection.
         }
     }

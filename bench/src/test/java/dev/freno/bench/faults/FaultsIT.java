@@ -39,6 +39,15 @@ class FaultsIT {
                 .toList());
     }
 
+    /** Regression: with a slow disk, a long distance or a tenth of a core, the group elected no leader, or gave no 200. */
+    @Test
+    void majorityAnswersAfterTheLossOfItsLeaderDuringEachShortage() throws Exception {
+        assertNoViolation(List.of(
+                hitLeader(FaultKind.FREEZE, new Conditions(Duration.ZERO, Duration.ZERO, 10)),
+                hitLeader(FaultKind.ISOLATE, new Conditions(Duration.ZERO, Duration.ofMillis(300), 0)),
+                hitLeader(FaultKind.KILL, new Conditions(Duration.ofMillis(300), Duration.ZERO, 0))));
+    }
+
     private void assertNoViolation(List<FaultRound> rounds) throws IOException {
         List<List<String>> nodes = Collections.nCopies(3, FrenoCommandLines.serveCommand());
         try (FaultSuite suite = new FaultSuite(SharedTestCluster.reset(), nodes, 1, directory, System.out)) {

@@ -10,6 +10,9 @@ public final class RatisLogFilter {
     private static final String DIVISION = "org.apache.ratis.server.RaftServer$Division";
     private static final String REFUSED_ENTRIES = "{}: Failed appendEntries*";
 
+    /** Logged for each message of the old leader during an ordinary handover. */
+    private static final String DEPOSED_LEADER = "{}: Failed to recognize {} as leader for {} since peerTerm";
+
     /** The gRPC logger that warns at each attempt to reach an unresolvable host name, such as that of a pending pod. */
     private static final String CHANNELS = "ManagedChannelImpl";
 
@@ -30,7 +33,7 @@ public final class RatisLogFilter {
      */
     public static boolean shouldSuppress(String logger, boolean isError, String message) {
         return switch (logger) {
-            case DIVISION -> message.startsWith(REFUSED_ENTRIES);
+            case DIVISION -> message.startsWith(REFUSED_ENTRIES) || message.startsWith(DEPOSED_LEADER);
             case BEANS -> true;
             case SERVICES -> !isError;
             default -> (logger.startsWith(TRANSPORT) || logger.endsWith(CHANNELS)) && !isError;

@@ -63,7 +63,8 @@ final class GroupEventNotifier {
     }
 
     void notifyChanges(Moment now) {
-        if (reportedLeading && isElectedLeader.getAsBoolean()) {
+        // Without a lease, this node may itself have been frozen or cut off.
+        if (reportedLeading && isElectedLeader.getAsBoolean() && isLeading.getAsBoolean()) {
             quorum.drainReachabilityChanges()
                     .forEach((member, isReachable) -> events.execute(() -> {
                         if (shouldNotify(member, isReachable, now.nanos())) {

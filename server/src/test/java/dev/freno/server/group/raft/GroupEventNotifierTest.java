@@ -52,6 +52,17 @@ final class GroupEventNotifierTest {
         assertThat(heard).containsExactly("leads", "b is silent");
     }
 
+    /** Regression: a leader that had been frozen reported that its healthy followers do not answer. */
+    @Test
+    void leaderWithoutALeaseBlamesNoFollower() {
+        isLeading = true;
+        look(0);
+        isLeading = false;
+        look(3);
+
+        assertThat(heard).containsExactly("leads");
+    }
+
     /** Regression: no webhook reported a dead node if the leader had lost and regained leadership within a minute. */
     @Test
     void unreachableMemberIsReportedAgainAfterLeadershipIsRegained() {

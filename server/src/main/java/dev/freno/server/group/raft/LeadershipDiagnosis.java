@@ -4,6 +4,7 @@ import dev.freno.core.store.InstanceKey;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Explains why a group cannot elect or keep a leader. One warning is given, and the next only after a minute with a
- * steady leader.
+ * Explains why a group cannot elect or keep a leader. Each likely cause is named once, and again only after a
+ * minute with a steady leader.
  *
  * <p>Call it from one thread, at least once in {@link RaftTuning#renewalInterval}.
  */
@@ -29,13 +30,14 @@ final class LeadershipDiagnosis {
     private final Consumer<String> warn;
     private final Deque<Long> lossNanos = new ArrayDeque<>();
 
+    private final Set<String> namedCauses = new HashSet<>();
+
     private long observedNanos;
     private long leaderSeenNanos;
     private long troubleSeenNanos;
     private long longestPauseNanos;
     private boolean hasObserved;
     private boolean hadLeader;
-    private boolean hasWarned;
 
     /**
      * What a node knows about its disk and its peers.
@@ -79,7 +81,7 @@ final class LeadershipDiagnosis {
         if (isWell) {
             leaderSeenNanos = nowNanos;
             if (nowNanos - troubleSeenNanos > WINDOW.toNanos()) {
-                hasWarned = false;
+                namedCauses.clear();
                 longestPauseNanos = 0;
             }
             return;
@@ -94,18 +96,19 @@ final class LeadershipDiagnosis {
     }
 
     private void warnOnce(String symptom) {
-        if (hasWarned) {
-            return;
-        }
         Measurements measured = measure.get();
         // A node that has not joined yet logs what it is waiting for.
         if (!measured.peers().isEmpty()) {
-            hasWarned = true;
-            warn.accept(symptom + ". " + describeCause(measured));
+            Cause cause = findCause(measured);
+            if (namedCauses.add(cause.summary())) {
+                warn.accept(symptom + ". " + cause.summary() + cause.details());
+            }
         }
     }
 
-    private String describeCause(Measurements measured) {
+    private record Cause(String summary, String details) {}
+
+    private Cause findCause(Measurements measured) {
         List<InstanceKey> silent = measured.peers().stream()
                 .filter(peer -> !measured.responseTimes().containsKey(peer))
                 .sorted()
@@ -117,14 +120,16 @@ final class LeadershipDiagnosis {
                 .toList();
         int neededPeers = (measured.peers().size() + 1) / 2;
         if (responseTimes.size() < neededPeers) {
-            return "No majority answers this node: " + silent + " are silent. Run: freno group status";
+            return new Cause("No majority answers this node", ": " + silent + " are silent. Run: freno group status");
         }
         Duration disk = measured.voteWriteTime();
         Duration peers = responseTimes.get(neededPeers - 1);
         Duration pause = Duration.ofNanos(longestPauseNanos);
-        return likelyCause(disk, peers, pause) + ". This node's disk took " + disk.toMillis()
-                + " ms for its last vote, a majority answers in " + peers.toMillis()
-                + " ms, and this process stood still for up to " + pause.toMillis() + " ms";
+        return new Cause(
+                likelyCause(disk, peers, pause),
+                ". This node's disk took " + disk.toMillis()
+                        + " ms for its last vote, a majority answers in " + peers.toMillis()
+                        + " ms, and this process stood still for up to " + pause.toMillis() + " ms");
     }
 
     private static String likelyCause(Duration disk, Duration peers, Duration pause) {

@@ -87,6 +87,17 @@ final class LeadershipDiagnosisTest {
     }
 
     @Test
+    void newCauseIsNamedAlthoughAnEarlierOneWas() {
+        responseTimes = Map.of();
+        observe(false, 20);
+        responseTimes = Map.of(A, Duration.ofMillis(2));
+        disk = Duration.ofSeconds(5);
+        observe(false, 20);
+
+        assertThat(warnings).hasSize(2).last().asString().contains("slow disk");
+    }
+
+    @Test
     void nodeThatHasNotJoinedItsGroupGivesNoWarning() {
         peers = Set.of();
         observe(false, 20);

@@ -55,8 +55,8 @@ final class RaftLeadership implements QuorumTracker.Listener {
 
     private static final Duration RECENT_REPLY_WINDOW = Duration.ofSeconds(1);
     private static final Duration NOTE_LIMIT = Duration.ofSeconds(1);
-    /** Longer than any commit, because no node leads until the announcement is committed. A deposed leader stops waiting. */
-    private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofMinutes(1);
+    /** A leader whose announcement is not committed in this time has a hanging disk. */
+    private static final Duration ANNOUNCEMENT_LIMIT = Duration.ofSeconds(15);
 
     private static final long POLL_NANOS = 2_000_000;
 
@@ -291,10 +291,14 @@ final class RaftLeadership implements QuorumTracker.Listener {
         // No follower became leader. Before leading again, announce this node in the raft log, which revokes the entry
         // that released its lease. Ratis rejects writes while a transfer is in progress, so retry.
         while (node.isLeaderReady() && !Thread.currentThread().isInterrupted()) {
+            long giveUpNanos = moments.now().nanos() + ANNOUNCEMENT_LIMIT.toNanos();
             if (commitLeadershipLogEntry(announcement, ANNOUNCEMENT_LIMIT)) {
                 LOG.warn("none of {} took over leadership; {} remains the leader", successors, members.ownName());
                 quorum.askForPromises();
                 lease.resume();
+                return;
+            }
+            if (moments.now().nanos() >= giveUpNanos && handOverTo(quorum.responsiveFollowers(RECENT_REPLY_WINDOW))) {
                 return;
             }
             LockSupport.parkNanos(POLL_NANOS);

@@ -11,6 +11,7 @@ import dev.freno.server.group.raft.ratis.RaftNode;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -21,7 +22,9 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Tag;
@@ -125,6 +128,33 @@ final class RaftElectionIT {
         } finally {
             replies.release(1000);
             CodeInjectionForTesting.remove(VOTE_HOOK);
+        }
+    }
+
+    /** Regression: a node of 1.10 that gave up on its slow votes stood again at once, so no other node ever stood. */
+    @Test
+    void candidateThatGotAVoteAndFailedMustLetTheOthersStandFirst() throws Exception {
+        try (RaftNodes nodes = RaftNodes.openThreeNodes(directory, SingleNodeRaftFixture.STEADY)) {
+            int oldLeader = nodes.awaitLeader();
+            int candidate = nodes.findFollower();
+            int voter = 3 - oldLeader - candidate;
+            for (int node : List.of(candidate, voter)) {
+                ((RaftNode) RatisInternals.readField(nodes.runningNode(node), "node")).pauseElections();
+            }
+            long term = currentTermOf(nodes.runningNode(voter)) + 1;
+            RequestVoteRequestProto vote = voteRequest(nodes, candidate, voter, term).toBuilder()
+                    .setCandidateLastEntry(
+                            TermIndexProto.newBuilder().setTerm(term).setIndex(1000))
+                    .build();
+            RaftServerRpc transport = serverOf(nodes.runningNode(candidate)).getServerRpc();
+            nodes.close(oldLeader);
+            eventually(
+                    "the voter's promise has ended",
+                    () -> transport.requestVote(vote).getServerReply().getSuccess());
+
+            assertThatThrownBy(() -> transport.requestVote(
+                            vote.toBuilder().setPreVote(true).build()))
+                    .hasMessageContaining("has just failed");
         }
     }
 

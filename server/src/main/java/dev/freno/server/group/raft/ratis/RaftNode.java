@@ -167,6 +167,7 @@ public final class RaftNode implements AutoCloseable {
             public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
                 return builder.intercept(new RaftPortInterceptor(
                                 promise,
+                                new FailedCandidate(tuning.maxElectionTimeout(), moments),
                                 RaftNode.this::handleAsFollower,
                                 RaftNode.this::lastFlushedIndex,
                                 onMessage,

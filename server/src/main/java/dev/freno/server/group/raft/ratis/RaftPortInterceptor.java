@@ -13,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -26,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gRPC interceptor on the raft port that keeps this node's {@link VotePromise}, and works around five defects of
- * Ratis 3.3.0:
+ * A gRPC interceptor on the raft port that keeps this node's {@link VotePromise}, makes a {@link FailedCandidate} wait,
+ * and works around five defects of Ratis 3.3.0:
  *
  * <ul>
  *   <li>Ratis checks a leader's term and appends its entries without holding one lock over both steps. This node could
@@ -64,6 +65,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicBoolean refusedBefore = new AtomicBoolean();
     private final VotePromise promise;
+    private final FailedCandidate failedCandidate;
     private final BiConsumer<Object, Runnable> asFollower;
     private final LongSupplier onDisk;
     private final Consumer<Object> onMessage;
@@ -79,11 +81,13 @@ final class RaftPortInterceptor implements ServerInterceptor {
      */
     RaftPortInterceptor(
             VotePromise promise,
+            FailedCandidate failedCandidate,
             BiConsumer<Object, Runnable> asFollower,
             LongSupplier onDisk,
             Consumer<Object> onMessage,
             Predicate<String> isHandingOver) {
         this.promise = promise;
+        this.failedCandidate = failedCandidate;
         this.asFollower = asFollower;
         this.onDisk = onDisk;
         this.onMessage = onMessage;
@@ -111,6 +115,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
                 }
                 if (message instanceof AppendEntriesRequestProto request) {
                     promise.onAppendEntries(request);
+                    failedCandidate.onMessageFromLeader();
                 }
                 if (message instanceof InstallSnapshotRequestProto snapshot && hasUnsafeSnapshotPath(snapshot)) {
                     refused = true;
@@ -121,7 +126,10 @@ final class RaftPortInterceptor implements ServerInterceptor {
                         LOG.warn("refused a snapshot with files outside the snapshot directory: somebody attacks the"
                                 + " raft port");
                     }
-                } else if (isPreVoteOfOldLeader(message)) {
+                } else if (isPreVoteOf(message, failedCandidate::mustWait)) {
+                    refused = true;
+                    answers.close(Status.ABORTED.withDescription("the candidate has just failed"), new Metadata());
+                } else if (isPreVoteOf(message, isHandingOver)) {
                     refused = true;
                     answers.close(Status.ABORTED.withDescription("the candidate is handing over"), new Metadata());
                 } else if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() == 0) {
@@ -144,6 +152,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
                 if (lastMessage instanceof RequestVoteRequestProto vote && vote.getPreVote()) {
                     runUnderLock(super::onHalfClose);
                 } else if (votes) {
+                    answers.isRealVote = true;
                     runUnderLock(() -> {
                         if (!promise.runUnlessPromised(() -> asFollower.accept(lastMessage, super::onHalfClose))) {
                             answers.close(
@@ -158,10 +167,10 @@ final class RaftPortInterceptor implements ServerInterceptor {
         };
     }
 
-    private boolean isPreVoteOfOldLeader(Object message) {
+    private static boolean isPreVoteOf(Object message, Predicate<String> candidate) {
         return message instanceof RequestVoteRequestProto vote
                 && vote.getPreVote()
-                && isHandingOver.test(vote.getServerRequest().getRequestorId().toStringUtf8());
+                && candidate.test(vote.getServerRequest().getRequestorId().toStringUtf8());
     }
 
     private void runUnderLock(Runnable step) {
@@ -199,10 +208,11 @@ final class RaftPortInterceptor implements ServerInterceptor {
 
     /**
      * Fails an AppendEntries call instead of acknowledging entries that are not on disk yet. The leader then resends
-     * them.
+     * them. Also reports each vote that this node grants.
      */
     private final class AckOnlyIfFlushedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private boolean isClosed;
+        private volatile boolean isRealVote;
 
         AckOnlyIfFlushedCall(ServerCall<Q, A> call) {
             super(call);
@@ -213,6 +223,12 @@ final class RaftPortInterceptor implements ServerInterceptor {
         public synchronized void sendMessage(A message) {
             if (isClosed) {
                 return;
+            }
+            if (isRealVote
+                    && message instanceof RequestVoteReplyProto vote
+                    && vote.getServerReply().getSuccess()) {
+                failedCandidate.onVoteGranted(
+                        vote.getServerReply().getRequestorId().toStringUtf8());
             }
             if (!(message instanceof AppendEntriesReplyProto reply)) {
                 super.sendMessage(message);

@@ -166,8 +166,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("64KB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("128KB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("64KB"));
-        // Retry an unreachable follower about twice a second, so that a restarted node hears its leader before it
-        // stands for
+        // Retry an unreachable follower every 400 ms, so that a restarted node hears its leader before it stands for
         // election. By default, Ratis retries a node that was down for long only every five seconds.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,3, 100ms,5, 400ms," + Integer.MAX_VALUE);
     }

@@ -61,6 +61,10 @@ final class Processes implements AutoCloseable {
         running.remove(name).stop();
     }
 
+    void kill(String name) {
+        running.remove(name).kill();
+    }
+
     record Result(boolean isSuccess, String output) {}
 
     Result runFreno(String... arguments) {

@@ -30,10 +30,16 @@ record Row(Server server, Store store, Account account, Job job, Neighbour neigh
         /** A file whose hosts come from HAProxy. */
         HAPROXY,
         /** A raft group of three nodes. The jobs ask a follower. */
-        GROUP;
+        GROUP,
+        /** Like {@link #GROUP}, but the leader is killed while the jobs run. */
+        ELECTION;
+
+        boolean isGroup() {
+            return this == GROUP || this == ELECTION;
+        }
 
         boolean hasConfigFile() {
-            return this == HEARTBEAT || this == HAPROXY || this == GROUP;
+            return this == HEARTBEAT || this == HAPROXY || isGroup();
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -102,6 +103,9 @@ final class RowRun {
         workload.apps().forEach(app -> awaitCommit(Property.ROOM, app));
         workload.startParkedSessions(); // only now, so that freno cannot learn them as the usual load
         awaitMostOfTheSpeed();
+        if (row.store() == Row.Store.ELECTION && capacity == 0) {
+            killLeaderAtFullSpeed();
+        }
 
         phase = "a queue behind a lock";
         int queue = chooseQueueLength();
@@ -116,6 +120,9 @@ final class RowRun {
             awaitReportsOfQueue(queue);
         }
         awaitNextChunks(Property.NO_DEADLOCK);
+        if (row.store() == Row.Store.ELECTION && capacity > 0) {
+            killLeaderAtFullCapacity(queue);
+        }
 
         if (row.store() == Row.Store.ALONE) {
             workload.endQueue();
@@ -130,6 +137,33 @@ final class RowRun {
         awaitMostOfTheSpeed();
         workload.stopJobs();
         awaitReportsOfRoom();
+    }
+
+    /** The turns of the running chunks die with the leader. */
+    private void killLeaderAtFullSpeed() {
+        phase = "an election with room";
+        await(Property.ROOM, "a node leads, and is killed", service::killLeader);
+        awaitAllowed();
+        awaitMostOfTheSpeed();
+    }
+
+    /** The new leader finds the capacity full, and must not allow a plain check before its first count of sessions. */
+    private void killLeaderAtFullCapacity(int queue) {
+        phase = "an election at the capacity";
+        await(Property.ROOM, "a node leads, and is killed", service::killLeader);
+        AtomicInteger allowedChecks = new AtomicInteger();
+        await(Property.PROTECTION, "the new leader refuses a plain check", () -> {
+            JsonObject answer = service.checkPlainly();
+            allowedChecks.addAndGet(answer.getInteger("StatusCode") == 200 ? 1 : 0);
+            assertStatus(answer, 429);
+        });
+        verify(
+                Property.PROTECTION,
+                "no plain check got 200 during the election",
+                () -> assertThat(allowedChecks).hasValue(0));
+        awaitProtectionOfPrimary();
+        awaitReportsOfQueue(queue);
+        awaitNextChunks(Property.NO_DEADLOCK);
     }
 
     private int chooseQueueLength() {

@@ -39,12 +39,15 @@ final class Service {
     private final List<Path> configFiles = new ArrayList<>();
     private int askedPort;
 
+    /** 0 while all nodes run. */
+    private int killedPort;
+
     Service(Row row, int capacity, Databases databases, Processes processes) {
         this.row = row;
         this.capacity = capacity;
         this.databases = databases;
         this.processes = processes;
-        this.ports = IntStream.range(0, row.store() == Row.Store.GROUP ? 3 : 1)
+        this.ports = IntStream.range(0, row.store().isGroup() ? 3 : 1)
                 .mapToObj(_ -> FreePorts.allocate())
                 .toList();
         this.askedPort = ports.getFirst();
@@ -72,7 +75,7 @@ final class Service {
                     .put("RaftBind", raftAddresses.get(node))
                     .put("RaftDataDir", processes.home.resolve("raft" + node).toString())
                     .put("Stores", stores);
-            if (row.store() == Row.Store.GROUP) {
+            if (row.store().isGroup()) {
                 config.put("RaftNodes", raftAddresses).put("GroupSecret", secret);
             }
             configFiles.add(processes.writeFile("node" + node + ".json", config.encode()));
@@ -160,8 +163,18 @@ final class Service {
         askedPort = ports.get((ports.indexOf(findLeaderPort()) + 1) % ports.size());
     }
 
+    /** Kills the leader with SIGKILL. Fails while no node leads, and never kills the node that the jobs ask. */
+    void killLeader() {
+        int leaderPort = findLeaderPort();
+        // On a busy machine, the leadership may have moved to the asked node. Another node then dies in its place.
+        killedPort = leaderPort == askedPort ? ports.get((ports.indexOf(askedPort) + 1) % ports.size()) : leaderPort;
+        System.out.println(row + ": killing " + (killedPort == leaderPort ? "the leader" : "a follower"));
+        processes.kill("node" + ports.indexOf(killedPort));
+    }
+
     private int findLeaderPort() {
         return ports.stream()
+                .filter(port -> port != killedPort)
                 .filter(port -> get(port, "/metrics").contains("\nfreno_group_leading 1"))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no node leads"));

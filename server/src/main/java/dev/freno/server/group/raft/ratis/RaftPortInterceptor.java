@@ -101,7 +101,7 @@ final class RaftPortInterceptor implements ServerInterceptor {
         AckOnlyIfFlushedCall<Q, A> answers = new AckOnlyIfFlushedCall<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(answers, headers)) {
             private boolean refused;
-            /** The request of a unary call. */
+            // The request of a unary call.
             private Object lastMessage = "";
 
             @Override

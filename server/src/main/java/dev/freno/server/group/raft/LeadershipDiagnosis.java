@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Explains why a group cannot elect or keep a leader. Each likely cause is named once, and again only after a
- * minute with a steady leader.
+ * Explains why a group cannot elect or keep a leader. A likely cause is named once, and again only after a
+ * minute with a steady leader. A different cause follows a minute later at the earliest.
  *
  * <p>Call it from one thread, at least once in {@link RaftTuning#renewalInterval}.
  */
@@ -35,6 +35,7 @@ final class LeadershipDiagnosis {
     private long observedNanos;
     private long leaderSeenNanos;
     private long troubleSeenNanos;
+    private long warnedNanos;
     private long longestPauseNanos;
     private boolean hasObserved;
     private boolean hadLeader;
@@ -96,11 +97,15 @@ final class LeadershipDiagnosis {
     }
 
     private void warnOnce(String symptom) {
+        if (!namedCauses.isEmpty() && observedNanos - warnedNanos < WINDOW.toNanos()) {
+            return;
+        }
         Measurements measured = measure.get();
         // A node that has not joined yet logs what it is waiting for.
         if (!measured.peers().isEmpty()) {
             Cause cause = findCause(measured);
             if (namedCauses.add(cause.summary())) {
+                warnedNanos = observedNanos;
                 warn.accept(symptom + ". " + cause.summary() + cause.details());
             }
         }

@@ -93,6 +93,8 @@ final class LeadershipDiagnosisTest {
         responseTimes = Map.of(A, Duration.ofMillis(2));
         disk = Duration.ofSeconds(5);
         observe(false, 20);
+        assertThat(warnings).hasSize(1);
+        observe(false, 40);
 
         assertThat(warnings).hasSize(2).last().asString().contains("slow disk");
     }

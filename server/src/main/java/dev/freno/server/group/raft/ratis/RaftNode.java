@@ -24,6 +24,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
@@ -291,6 +292,10 @@ public final class RaftNode implements AutoCloseable {
 
     /** Runs the handler of a message. A candidate first abandons its election if the message makes it a follower. */
     private void handleAsFollower(Object message, Runnable handler) {
+        if (message instanceof StartLeaderElectionRequestProto) {
+            // A leader hands over only to a member, which may not have noticed yet that it has joined.
+            resumeElections();
+        }
         DivisionInfo divisionInfo = info;
         boolean endsCandidacy = divisionInfo != null
                 && divisionInfo.isCandidate()

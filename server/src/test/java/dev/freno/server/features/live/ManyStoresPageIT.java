@@ -12,7 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,7 +34,7 @@ class ManyStoresPageIT {
     private static Browser browser;
     private static HttpServer node;
 
-    /** The fake node ends each event stream after this snapshot, and the page then asks for the next one. */
+    /** The fake node sends this snapshot once a second. */
     private static volatile String snapshot = "";
 
     @BeforeAll
@@ -39,9 +42,8 @@ class ManyStoresPageIT {
         browser = Browser.start().resize(1280, 860);
         node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         node.createContext("/", ManyStoresPageIT::sendFile);
-        node.createContext(
-                "/events/stream",
-                exchange -> send(exchange, "text/event-stream", ("data: " + snapshot + "\n\n").getBytes(UTF_8)));
+        node.createContext("/events/stream", ManyStoresPageIT::streamSnapshots);
+        node.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         node.start();
     }
 
@@ -52,6 +54,19 @@ class ManyStoresPageIT {
         }
         if (node != null) {
             node.stop(0);
+        }
+    }
+
+    /** Keeps the stream open until the browser closes it, because the page uses the past tense while it is disconnected. */
+    private static void streamSnapshots(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            exchange.getResponseHeaders().add("Content-Type", "text/event-stream");
+            exchange.sendResponseHeaders(200, 0);
+            while (true) {
+                exchange.getResponseBody().write(("data: " + snapshot + "\n\n").getBytes(UTF_8));
+                exchange.getResponseBody().flush();
+                LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+            }
         }
     }
 

@@ -86,7 +86,10 @@ final class BackendConnector {
         }
     }
 
-    /** Connects and logs in to the backend. Blocks; the timeout applies separately to each round trip, but the login may take longer. */
+    /**
+     * Connects and logs in to the backend. Blocks; the timeout applies separately to each round trip, but the login may
+     * take longer.
+     */
     MySqlConnection connect(Duration timeout) throws SQLException {
         long beganNanos = beginConnectAttempt();
         try {

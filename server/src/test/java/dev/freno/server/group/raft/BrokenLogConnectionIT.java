@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a follower that runs, but gets no log entries from its leader. The Ratis hook that this uses is global to the JVM. */
+/**
+ * Tests a follower that runs, but gets no log entries from its leader. The Ratis hook that this uses is global to the
+ * JVM.
+ */
 @Tag("slow")
 final class BrokenLogConnectionIT {
     @TempDir

@@ -87,7 +87,7 @@ final class RaftElectionIT {
         }
     }
 
-    /** Regression: the candidate answered only after its own election had given up on the frozen leader, up to 4 s later. */
+    /** Regression: the candidate answered only after its own election had given up on the frozen leader. */
     @Test
     void candidateVotesWhileItsOwnElectionAwaitsASilentMember() throws Exception {
         CountDownLatch hasAsked = new CountDownLatch(1);

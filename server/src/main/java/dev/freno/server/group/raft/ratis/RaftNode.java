@@ -112,7 +112,7 @@ public final class RaftNode implements AutoCloseable {
         this.tuning = tuning;
         this.isHandingOver = isHandingOver;
         this.moments = moments;
-        promise = new VotePromise(tuning.electionTimeout(), this::currentTerm, moments);
+        promise = new VotePromise(tuning.electionTimeout(), this::currentTerm, this::isLeaderReady, moments);
         termFile = new TermFileMonitor(
                 failure -> Objects.requireNonNull(stateMachine).event().notifyLogFailed(failure, null), moments);
     }

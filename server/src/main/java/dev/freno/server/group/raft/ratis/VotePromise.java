@@ -2,6 +2,7 @@ package dev.freno.server.group.raft.ratis;
 
 import dev.freno.core.time.TimeSource;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 
@@ -17,15 +18,17 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 final class VotePromise {
     private final Duration length;
     private final LongSupplier currentTerm;
+    private final BooleanSupplier isLeader;
     private final TimeSource moments;
 
     private volatile long endNanos;
     private long latestTerm;
     private long latestNumber;
 
-    VotePromise(Duration length, LongSupplier currentTerm, TimeSource moments) {
+    VotePromise(Duration length, LongSupplier currentTerm, BooleanSupplier isLeader, TimeSource moments) {
         this.length = length;
         this.currentTerm = currentTerm;
+        this.isLeader = isLeader;
         this.moments = moments;
         this.endNanos = moments.now().nanos() + length.toNanos();
     }
@@ -55,7 +58,8 @@ final class VotePromise {
 
     /** Runs a step of an election unless the promise forbids it, and returns whether the step ran. */
     synchronized boolean runUnlessPromised(Runnable electionStep) {
-        boolean isFree = !remaining().isPositive();
+        // A node that has been elected since its start, and has never followed, owes nothing to an earlier leader.
+        boolean isFree = !remaining().isPositive() || (latestTerm == 0 && isLeader.getAsBoolean());
         if (isFree) {
             electionStep.run();
         }

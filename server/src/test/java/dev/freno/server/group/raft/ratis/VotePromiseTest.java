@@ -12,7 +12,8 @@ final class VotePromiseTest {
     private static final long TERM = 7;
 
     private final ManualMoments moments = new ManualMoments();
-    private final VotePromise promise = new VotePromise(LENGTH, () -> TERM, moments);
+    private boolean isLeader;
+    private final VotePromise promise = new VotePromise(LENGTH, () -> TERM, () -> isLeader, moments);
 
     private void receive(long term, long promiseNumber) throws Exception {
         AppendEntriesRequestProto request = PromiseFields.withPromiseNumber(heartbeat(term), promiseNumber);
@@ -36,6 +37,17 @@ final class VotePromiseTest {
         moments.advance(LENGTH);
 
         assertThat(votes()).isTrue();
+    }
+
+    /** Regression: a single node that grew and handed over within a second of its start refused to vote. */
+    @Test
+    void leaderThatHasJustStartedVotesUnlessItHasPromisedSince() throws Exception {
+        isLeader = true;
+        assertThat(votes()).isTrue();
+
+        receive(TERM + 1, 1);
+
+        assertThat(votes()).isFalse();
     }
 
     @Test

@@ -141,6 +141,15 @@ class LauncherIT {
         assertThat(launch("echo \"$@\"", "serve")).contains("/node.options", "/glibc.options");
     }
 
+    /** Regression: with a tenth of a core, a node's checks timed out for minutes while the JVM profiled and compiled. */
+    @Test
+    void launcherTurnsOffTheOptimizingCompilerOfANodeWithOneProcessor() throws Exception {
+        Path nproc = directory.resolve("nproc");
+        executable(nproc);
+        Files.writeString(nproc, "#!/bin/sh\necho 1\n");
+        assertThat(launch("echo \"$@\"", "serve")).contains("/one-processor.options");
+    }
+
     @Test
     void jdkSearchSkipsAnOutdatedJavaHome() throws Exception {
         Path old = jdk("jdk-17", "17.0.15", true);

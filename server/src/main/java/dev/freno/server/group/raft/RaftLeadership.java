@@ -238,7 +238,7 @@ final class RaftLeadership implements QuorumTracker.Listener {
         if (forced.isActive()) {
             return;
         }
-        node.withdrawFromElections();
+        node.elections().withdrawFromElections();
         quorum.releasePromises(lease::endPermanently);
         scheduleRenewal.accept(Duration.ZERO);
         List<RaftPeerId> successors = quorum.responsiveFollowers(RECENT_REPLY_WINDOW);

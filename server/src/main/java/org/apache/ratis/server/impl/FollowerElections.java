@@ -25,7 +25,7 @@ public final class FollowerElections {
     }
 
     /**
-     * Starts an election if the follower's silence has lasted longer than the given time, and returns whether it did.
+     * Starts an election if the follower's silence has lasted longer than the given time, and returns whether one was started.
      * Blocks while the node writes a vote to its disk.
      */
     public static boolean startAfterSilence(RaftServer.Division division, Duration minimum) {
@@ -39,12 +39,12 @@ public final class FollowerElections {
         }
     }
 
-    /** Keeps the node from starting elections. After its timeout, it is a candidate that asks nobody for a vote. */
+    /** Keeps the node from starting elections. After its timeout, the node is a candidate that requests no votes. */
     public static void pause(RaftServer.Division division) {
         ((RaftServerImpl) division).getRole().setLeaderElectionPause(true);
     }
 
-    /** Ends a {@link #pause}, and starts the election that it has prevented. Blocks while the node writes a vote. */
+    /** Ends a {@link #pause}, and starts the election that the pause has prevented. Blocks while the node writes a vote. */
     public static void resume(RaftServer.Division division) {
         RaftServerImpl server = (RaftServerImpl) division;
         synchronized (server) {

@@ -97,7 +97,9 @@ final class RaftElectionIT {
             int candidate = nodes.findFollower();
             int rival = 3 - oldLeader - candidate;
             long term = currentTermOf(nodes.runningNode(candidate));
-            ((RaftNode) RatisInternals.readField(nodes.runningNode(rival), "node")).pauseElections();
+            ((RaftNode) RatisInternals.readField(nodes.runningNode(rival), "node"))
+                    .elections()
+                    .pauseElections();
 
             CodeInjectionForTesting.put(VOTE_HOOK, (voter, _, _) -> {
                 if (voter.toString().equals(nodes.raftAddressOf(rival))) {
@@ -139,7 +141,9 @@ final class RaftElectionIT {
             int candidate = nodes.findFollower();
             int voter = 3 - oldLeader - candidate;
             for (int node : List.of(candidate, voter)) {
-                ((RaftNode) RatisInternals.readField(nodes.runningNode(node), "node")).pauseElections();
+                ((RaftNode) RatisInternals.readField(nodes.runningNode(node), "node"))
+                        .elections()
+                        .pauseElections();
             }
             long term = currentTermOf(nodes.runningNode(voter)) + 1;
             RequestVoteRequestProto vote = voteRequest(nodes, candidate, voter, term).toBuilder()

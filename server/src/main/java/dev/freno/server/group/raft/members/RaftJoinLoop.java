@@ -109,7 +109,7 @@ final class RaftJoinLoop implements AutoCloseable {
         if (leader == null) {
             // The leader has died while adding this node, which may now have the only log that can win an election.
             if (node.members().contains(configured.self()) && isListedAsMember(report)) {
-                node.resumeElections();
+                node.elections().resumeElections();
             }
             if (report.areAllNodesWithoutRaftData()) {
                 logIfChanged(
@@ -127,7 +127,7 @@ final class RaftJoinLoop implements AutoCloseable {
         Set<InstanceKey> members = leader.state().members();
         if (members.contains(configured.self())) {
             if (node.isVoter()) {
-                node.resumeElections();
+                node.elections().resumeElections();
                 directory.markJoined();
                 LOG.info("{} has caught up and is a member of the group now", configured.ownName());
             }
@@ -236,7 +236,7 @@ final class RaftJoinLoop implements AutoCloseable {
                 var _ = verifyLeader(peerClient, join.leader());
                 directory.markJoining(directory.isNodeRejoining());
                 node.createGroup(ConfiguredMembers.raftGroupWithoutMembers());
-                node.pauseElections();
+                node.elections().pauseElections();
                 LOG.info(
                         "{} joins the group {}",
                         configured.ownName(),

@@ -84,7 +84,7 @@ public final class RaftNodeStarter implements AutoCloseable {
             node.start(
                     joins ? null : configured.toRaftGroup(), directory.storageDirectory(), machine, quorum, onMessage);
             if (directory.isNodeJoining() && node.isRaftGroupRunning()) {
-                node.pauseElections();
+                node.elections().pauseElections();
             }
             if (directory.isNodeRenameInProgress()) {
                 migration.finishNodeRename();

@@ -45,14 +45,14 @@ public final class ElectionTimer {
             hasStood = false;
         }
         Duration patience = patience();
-        if (!hasStood && node.silence().compareTo(patience) > 0 && isStarting.compareAndSet(false, true)) {
+        if (!hasStood && node.elections().silence().compareTo(patience) > 0 && isStarting.compareAndSet(false, true)) {
             RaftPeerClient.THREADS.newThread(() -> startElection(patience)).start();
         }
     }
 
     private void startElection(Duration patience) {
         try {
-            hasStood = node.startElectionAfterSilence(patience);
+            hasStood = node.elections().startElectionAfterSilence(patience);
         } finally {
             isStarting.set(false);
         }
@@ -60,7 +60,7 @@ public final class ElectionTimer {
 
     /** Returns the time until {@link #startElectionIfDue} should run again. */
     public Duration nextDelay() {
-        Duration left = patience().minus(node.silence());
+        Duration left = patience().minus(node.elections().silence());
         if (left.compareTo(tuning.electionTimeout()) > 0 || left.isNegative()) {
             return tuning.electionTimeout().dividedBy(2);
         }

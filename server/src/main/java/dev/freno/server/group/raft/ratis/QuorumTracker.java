@@ -218,7 +218,7 @@ public final class QuorumTracker {
     /**
      * Makes the next heartbeats release the followers from their promises, so that they can elect a successor at once.
      *
-     * @param endLease must end the lease that rests on these promises. No confirmation arrives while it runs
+     * @param endLease must end the lease that rests on these promises. No confirmation arrives meanwhile
      */
     public synchronized void releasePromises(Runnable endLease) {
         endLease.run();
@@ -230,7 +230,7 @@ public final class QuorumTracker {
     }
 
     /**
-     * Returns the shortest promise on which this leader can count, at most the given one. It is zero with a follower of
+     * Returns the shortest promise on which this leader can count, at most the given one. The result is zero with a follower of
      * an older version, which also needs frequent heartbeats to stay a follower.
      */
     public synchronized Duration shortestPromise(Duration limit) {
@@ -296,7 +296,7 @@ public final class QuorumTracker {
 
     /**
      * Returns the latest time for which more than half of the given voters have confirmed this leader. The leader
-     * itself sets no limit, because it ends its lease before it votes.
+     * itself sets no limit, because a leader ends its lease before voting.
      */
     private long confirmedByMajorityUntil(Collection<RaftPeer> voters, RaftPeerId self) {
         long[] instants = voters.stream()

@@ -20,11 +20,8 @@ import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.server.GrpcServices;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
@@ -39,7 +36,6 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.impl.FollowerElections;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
@@ -86,9 +82,9 @@ public final class RaftNode implements AutoCloseable {
     private final TermFileMonitor termFile;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
+    private final ElectionControl elections = new ElectionControl(this);
     private volatile boolean started;
-    private volatile boolean hasWithdrawn;
-    private volatile boolean areElectionsPaused;
+
     private volatile @Nullable StateMachine stateMachine;
     private volatile Runnable stopWatchingTermFile = () -> {};
     private volatile @Nullable EventLoopGroup eventLoop;
@@ -169,7 +165,7 @@ public final class RaftNode implements AutoCloseable {
                 return builder.intercept(new RaftPortInterceptor(
                                 promise,
                                 new FailedCandidate(tuning.maxElectionTimeout(), moments),
-                                RaftNode.this::handleAsFollower,
+                                elections::handleAsFollower,
                                 RaftNode.this::lastFlushedIndex,
                                 onMessage,
                                 isHandingOver))
@@ -194,7 +190,16 @@ public final class RaftNode implements AutoCloseable {
         return Objects.requireNonNull(server, "not started");
     }
 
-    private RaftServer.Division ratisServerForGroup() {
+    public ElectionControl elections() {
+        return elections;
+    }
+
+    /** Returns null until this node runs the raft group. */
+    @Nullable DivisionInfo divisionInfo() {
+        return info;
+    }
+
+    RaftServer.Division ratisServerForGroup() {
         try {
             return server().getDivision(ConfiguredMembers.GROUP);
         } catch (IOException closed) {
@@ -290,37 +295,6 @@ public final class RaftNode implements AutoCloseable {
         return divisionInfo == null ? Long.MAX_VALUE : divisionInfo.getCurrentTerm();
     }
 
-    /** Runs the handler of a message. A candidate first abandons its election if the message makes it a follower. */
-    private void handleAsFollower(Object message, Runnable handler) {
-        if (message instanceof StartLeaderElectionRequestProto) {
-            // A leader hands over only to a member, which may not have noticed yet that it has joined.
-            resumeElections();
-        }
-        DivisionInfo divisionInfo = info;
-        boolean endsCandidacy = divisionInfo != null
-                && divisionInfo.isCandidate()
-                && switch (message) {
-                    case AppendEntriesRequestProto entries -> entries.getLeaderTerm() >= divisionInfo.getCurrentTerm();
-                    case RequestVoteRequestProto vote -> vote.getCandidateTerm() > divisionInfo.getCurrentTerm();
-                    default -> false;
-                };
-        if (endsCandidacy) {
-            FollowerElections.abandonFor(ratisServerForGroup(), handler);
-        } else {
-            handler.run();
-        }
-    }
-
-    /** Returns how long this follower has not heard from a leader or a candidate; zero for any other node. */
-    Duration silence() {
-        return isRaftGroupRunning() ? FollowerElections.silence(ratisServerForGroup()) : Duration.ZERO;
-    }
-
-    /** Starts an election if {@link #silence} exceeds the given time, and returns whether it did. May block. */
-    boolean startElectionAfterSilence(Duration minimum) {
-        return isVoter() && FollowerElections.startAfterSilence(ratisServerForGroup(), minimum);
-    }
-
     /** Returns the time until this node may vote again, which is negative if it may. */
     public Duration remainingPromise() {
         return promise.remaining();
@@ -396,28 +370,10 @@ public final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** Keeps this node from starting any further election. The node still votes, and still receives log entries. */
-    public void withdrawFromElections() {
-        hasWithdrawn = true;
+    /** Asks Ratis to start no further election on this node, without waiting for the result. */
+    void requestPauseOfElections() {
         var _ = server().leaderElectionManagementAsync(LeaderElectionManagementRequest.newPause(
                 client, members.peerId(), ConfiguredMembers.GROUP, calls.incrementAndGet()));
-    }
-
-    /**
-     * Keeps this node from starting elections until {@link #resumeElections}. Ratis stops the server of a candidate that is
-     * not a member, as a joining node can be when its leader dies.
-     */
-    public void pauseElections() {
-        areElectionsPaused = true;
-        FollowerElections.pause(ratisServerForGroup());
-    }
-
-    /** Ends {@link #pauseElections}, unless this node has withdrawn. May block. */
-    public void resumeElections() {
-        if (areElectionsPaused && !hasWithdrawn) {
-            areElectionsPaused = false;
-            FollowerElections.resume(ratisServerForGroup());
-        }
     }
 
     /** Requests a snapshot if the log has any entry after the latest snapshot. */

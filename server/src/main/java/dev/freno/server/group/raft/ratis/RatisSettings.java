@@ -118,7 +118,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
         // A single node has no competing candidates, so it holds its first election almost immediately. Any other node
-        // must not: it may have promised its leader to wait, and its first votes may be as slow as later ones.
+        // must not: such a node may have promised its leader to wait, and its first votes may be as slow as later ones.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
                 properties, sole ? toTimeDuration(Duration.ofMillis(5)) : min);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(

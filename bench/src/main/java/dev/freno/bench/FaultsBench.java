@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -43,13 +44,15 @@ final class FaultsBench extends Bench {
 
     @Override
     void measure() throws IOException {
+        // The launcher starts a node with a CPU limit in this way. Here, the limit comes and goes while the node runs.
+        List<String> serve = new ArrayList<>(serveCommandLine);
+        serve.add(1, "-XX:TieredStopAtLevel=1");
         List<String> last = other.map(
                         launcher -> List.of(launcher.toAbsolutePath().toString(), "serve", "--config"))
-                .orElse(serveCommandLine);
+                .orElse(serve);
         try (MariaDbCluster lab = MariaDbCluster.start(TestClusterConfig.ofReplicas(2))) {
             int violations;
-            try (FaultSuite suite = new FaultSuite(
-                    lab, List.of(serveCommandLine, serveCommandLine, last), seed, lab.directory(), out)) {
+            try (FaultSuite suite = new FaultSuite(lab, List.of(serve, serve, last), seed, lab.directory(), out)) {
                 violations = suite.run(Duration.ofMinutes(minutes));
             }
             if (violations > 0) {

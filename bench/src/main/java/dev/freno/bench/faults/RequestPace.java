@@ -7,6 +7,9 @@ package dev.freno.bench.faults;
 final class RequestPace {
     private static final int SLOWDOWN = 10;
 
+    /** Even 100 requests a second would use up a tenth of a core in a node that has just started. */
+    private static final long MIN_REDUCED_PAUSE_NANOS = 50_000_000;
+
     private volatile boolean isReduced;
 
     void adaptTo(Conditions conditions) {
@@ -15,6 +18,6 @@ final class RequestPace {
 
     /** Returns the pause between two requests, given the pause at the full rate. */
     long pauseNanos(long fullRateNanos) {
-        return isReduced ? SLOWDOWN * fullRateNanos : fullRateNanos;
+        return isReduced ? Math.max(SLOWDOWN * fullRateNanos, MIN_REDUCED_PAUSE_NANOS) : fullRateNanos;
     }
 }

@@ -978,6 +978,7 @@ components:
           description: The value of the checked store's metric, never that of a required store; 0 if there is no value
         Threshold: {type: number, description: The highest value at which a check gets 200}
         Message: {type: string, description: Why the check was refused; empty for 200}
+        Detail: {type: string, description: 'Present if the node lacks CPU, and its late probes may be the only cause of the refusal'}
         MetricName:
           type: string
           description: >-
@@ -1249,7 +1250,7 @@ components:
           description: The required store that refuses writes, if this store itself allows them
         Dormant:
           type: boolean
-          description: Whether freno probes the hosts less often because no client checks the store
+          description: True if no client checks the store, so that the other fields are those of its last round of probes; otherwise absent
         Metrics: {type: object, additionalProperties: {$ref: '#/components/schemas/Metric'}, description: By name}
         Writers: {$ref: '#/components/schemas/Writers'}
         Inventory:

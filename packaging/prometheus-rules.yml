@@ -101,6 +101,16 @@ groups:
           action: Start it again, and read its log if it does not stay. The others go on as long as one of them leads.
           docs: /docs/on-call.html#frenonodegone
 
+      - alert: FrenoNodeLacksCpu
+        expr: avg_over_time(freno_probe_delay_seconds[2m]) > 0.1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} lacks CPU. While it leads, healthy stores can refuse writes."
+          action: Raise the node's CPU limit, or move other processes off its machine. The database servers may be healthy.
+          docs: /docs/on-call.html#frenonodelackscpu
+
       - alert: FrenoThrottleForgotten
         expr: |
           max by (job, app, store_name) (

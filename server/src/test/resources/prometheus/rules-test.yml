@@ -53,6 +53,21 @@ tests:
               action: Start it again, and read its log if it does not stay. The others go on as long as one of them leads.
               docs: /docs/on-call.html#frenonodegone
 
+  - name: a node's probes are late once, and then for minutes
+    interval: 1m
+    input_series:
+      - {series: 'freno_probe_delay_seconds{job="freno",instance="a"}', values: '0 0.15 0x8 0.3x10'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: FrenoNodeLacksCpu}
+      - eval_time: 15m
+        alertname: FrenoNodeLacksCpu
+        exp_alerts:
+          - exp_labels: {job: freno, instance: a, severity: warning}
+            exp_annotations:
+              summary: a lacks CPU. While it leads, healthy stores can refuse writes.
+              action: Raise the node's CPU limit, or move other processes off its machine. The database servers may be healthy.
+              docs: /docs/on-call.html#frenonodelackscpu
+
   - name: a primary is overloaded
     interval: 1m
     input_series:

@@ -10,10 +10,10 @@ import dev.freno.server.http.check.InProcessCheckApi;
 import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.stores.NodeGroupEventDispatcher;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.TurnChecks;
 import dev.freno.server.stores.report.StoreListener;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
 import dev.freno.server.topology.ServerStatus;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public final class EmbeddedNode implements AutoCloseable {
                         vertx,
                         group,
                         groupToStores,
-                        IdleStoreSettings.DEFAULT,
+                        IdleStoreSettings.DEFAULT.withEveryStoreAsked(),
                         STANDBY,
                         store -> StoreListener.combine(List.of()),
                         null,

@@ -28,8 +28,8 @@ import dev.freno.server.net.MySqlSessions;
 import dev.freno.server.net.UnhandledErrorLogger;
 import dev.freno.server.stores.NodeGroupEventDispatcher;
 import dev.freno.server.stores.RunningStores;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -125,14 +125,13 @@ public final class FrenoServer implements AutoCloseable {
         Group group = shutdown.add("group", openConsensusGroup(config, groupToStores, moments, onFatal));
 
         // Create the stores, their host discovery and their probes.
-        IdleStoreSettings dormant = dormancy.withShareDomainEnabled(isShareDomainEnabled(config));
-        dormant.warnIfSettingHasNoEffect(config);
+
         ThrottlerComponents throttler = ThrottlerComponents.createComponents(
                 new ThrottlerComponents.NodeDependencies(
                         vertx,
                         group,
                         groupToStores,
-                        dormant,
+                        adaptToSilentReaders(dormancy, config),
                         config.followerSettings().probeInterval(),
                         features::createStoreListener,
                         config.knownServersDirectory(),
@@ -227,6 +226,22 @@ public final class FrenoServer implements AutoCloseable {
         if (open != null) {
             LOG.info(open);
         }
+    }
+
+    /** Keeps all stores awake if clients or other leaders read their health without a check, which would wake a store. */
+    private static IdleStoreSettings adaptToSilentReaders(IdleStoreSettings settings, NodeConfig config) {
+        boolean sharesHealth = isShareDomainEnabled(config);
+        if (!sharesHealth && Features.ALL.stream().noneMatch(feature -> feature.publishesHealthOfStores(config))) {
+            return settings;
+        }
+        if (config.stores().stream().anyMatch(IdleStoreSettings::hasDormantInterval)) {
+            LOG.warn(
+                    "DormantProbeMillis has no effect with {}",
+                    sharesHealth
+                            ? "a ShareDomain: the other leaders poll every store"
+                            : "MemcacheServers: freno cannot see which stores the clients read there");
+        }
+        return settings.withEveryStoreAsked();
     }
 
     /**

@@ -9,14 +9,15 @@ import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.sources.HostDiscoveryFactory;
 import dev.freno.server.sources.HostInventory;
 import dev.freno.server.stores.NodeGroupEventDispatcher;
-import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.RunningStores;
+import dev.freno.server.stores.StoreServices;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.report.StoreListener;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
+import dev.freno.server.stores.schedule.ProbeBudget;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,7 +89,6 @@ record ThrottlerComponents(
                 "stores",
                 new RunningStores(new RunningStores.StoreDependencies(
                         stores,
-                        node.dormancy(),
                         inventory,
                         shutdown.add(
                                 "host sources",
@@ -99,8 +99,9 @@ record ThrottlerComponents(
                                         node.knownServersDirectory(),
                                         node.group()::rules))::create,
                         groupToStores,
-                        new RunningStore.SharedServices(
+                        new StoreServices(
                                 threads,
+                                new ProbeBudget(node.dormancy()),
                                 counters.probeMeters(),
                                 counters.hostHealthCheckMeters(),
                                 fetcher,

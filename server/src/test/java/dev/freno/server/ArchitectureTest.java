@@ -197,6 +197,14 @@ class ArchitectureTest {
         importsNothingOf(raft + ".ratis", raft, raft + ".members", raft + ".disk");
     }
 
+    @Test
+    void probesAndChecksMeetOnlyInTheSchedule() {
+        String stores = ROOT + ".stores";
+        importsNothingOf(stores + ".schedule", stores, stores + ".probe", stores + ".check", stores + ".report");
+        importsNothingOf(stores + ".probe", stores, stores + ".check", stores + ".report");
+        importsNothingOf(stores + ".check", stores, stores + ".probe");
+    }
+
     private static void importsNothingOf(String lower, String... upper) {
         noClasses()
                 .that()

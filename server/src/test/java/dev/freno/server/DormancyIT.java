@@ -4,10 +4,12 @@ import static dev.freno.server.LocalNode.clusterJson;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
+import dev.freno.lab.FaultProxy;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.PrimaryHeartbeatWriter;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.server.LocalNode.JsonResponse;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,10 +75,8 @@ class DormancyIT {
                 this::report,
                 reply -> reply.body().has("Dormant"));
         Eventually.eventually(
-                "stale",
-                LocalNode.AWAIT_TIMEOUT,
-                this::report,
-                reply -> reply.reason().equals("STALE"));
+                "stale", LocalNode.AWAIT_TIMEOUT, this::oldestReadingMillis, age -> age > FRESHNESS_MILLIS);
+        assertThat(report().reason()).as("the last verdict").isEqualTo("OK");
     }
 
     private long oldestReadingMillis() {
@@ -105,6 +105,28 @@ class DormancyIT {
         });
         Eventually.eventually(
                 "full rate", LocalNode.AWAIT_TIMEOUT, this::checkAndCountProbes, now -> now >= before + FULL_RATE);
+    }
+
+    /** Regression: the first check was allowed by the server to which a proxy had led before the pause. */
+    @Test
+    void firstCheckWaitsForANewLoginAtAnAddressThatMayHaveMoved() {
+        long firstId = lab.replica(0).queryLong("select @@server_id");
+        String keys = "\"MetricQuery\": \"select 100 * (@@server_id <> " + firstId
+                + ")\", \"DormantProbeMillis\": 300000, " + LocalNode.LONG_TIMEOUT_KEYS;
+        try (FaultProxy service = FaultProxy.startForPort(lab.replica(0).port());
+                LocalNode behindProxy = LocalNode.prepareConfig(
+                                lab, clusterJson(STORE, keys, "127.0.0.1:" + service.port()))
+                        .start(new IdleStoreSettings(Duration.ofSeconds(1), Duration.ofSeconds(20)))) {
+            behindProxy.awaitCheckStatus(STORE, 200);
+            Eventually.eventually(
+                    "a pause in which a new login becomes due",
+                    LocalNode.AWAIT_TIMEOUT,
+                    () -> behindProxy.get("/stores/mysql/" + STORE).body(),
+                    report -> report.at("/Metrics/default/AgeMillis").asLong() > 7_000);
+            service.redirectToPort(lab.replica(1).port());
+
+            assertThat(behindProxy.sendCheck(STORE).status()).isEqualTo(429);
+        }
     }
 
     @Test

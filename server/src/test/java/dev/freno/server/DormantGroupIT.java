@@ -67,7 +67,9 @@ class DormantGroupIT {
     private static void assertDormant(LocalNode node) {
         JsonResponse report = node.get("/stores/mysql/" + STORE);
         assertThat(report.body().has("Dormant")).as("%s", report).isTrue();
-        assertThat(report.reason()).as("%s", report).isEqualTo("STALE");
+        assertThat(report.body().at("/Metrics/default/AgeMillis").asLong())
+                .as("%s", report)
+                .isGreaterThan(3_000);
     }
 
     /** The leader wakes the store, and the follower waits for it. */

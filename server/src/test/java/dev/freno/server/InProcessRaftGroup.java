@@ -5,7 +5,7 @@ import dev.freno.lab.FreePorts;
 import dev.freno.server.LocalNode.UnstartedNode;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.NodeGroupSettings;
-import dev.freno.server.stores.check.IdleStoreSettings;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

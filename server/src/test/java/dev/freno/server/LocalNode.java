@@ -12,7 +12,7 @@ import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.ConfigLoader.FlagOverrides;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.stores.check.IdleStoreSettings;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -48,7 +48,7 @@ public final class LocalNode implements AutoCloseable {
      * by {@code FreshnessMillis}, so the store must set it at least as high.
      */
     public static final IdleStoreSettings QUICKLY_IDLE =
-            new IdleStoreSettings(Duration.ofSeconds(1), Duration.ofSeconds(3), false);
+            new IdleStoreSettings(Duration.ofSeconds(1), Duration.ofSeconds(3));
 
     private static final ObjectMapper JSON = new ObjectMapper();
 

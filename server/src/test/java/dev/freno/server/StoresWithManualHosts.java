@@ -17,11 +17,14 @@ import dev.freno.server.net.HostNameResolver;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.RunningStores;
+import dev.freno.server.stores.StoreServices;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.probe.ProbeObserver;
 import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.report.StoreListener;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
+import dev.freno.server.stores.schedule.ProbeBudget;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.internal.VertxInternal;
@@ -53,8 +56,9 @@ public final class StoresWithManualHosts implements AutoCloseable {
     private record StoreUnderTest(LiveStore live, RunningStore served) {}
 
     StoresWithManualHosts(MariaDbCluster lab, String... clusters) {
-        var shared = new RunningStore.SharedServices(
+        var shared = new StoreServices(
                 threads,
+                new ProbeBudget(IdleStoreSettings.DEFAULT),
                 ProbeObserver.NONE,
                 new HostHealthCheckMeters(),
                 fetcher,

@@ -32,18 +32,18 @@ import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.sources.HostInventory;
 import dev.freno.server.stores.NodeGroupEventDispatcher;
-import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.RunningStores;
+import dev.freno.server.stores.StoreServices;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.probe.HttpCheckCounters;
-import dev.freno.server.stores.probe.ManualProbeScheduler;
 import dev.freno.server.stores.probe.ProbeObserver;
 import dev.freno.server.stores.probe.ServerSettings.LagMethod;
 import dev.freno.server.stores.report.StoreListener;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
+import dev.freno.server.stores.schedule.ProbeBudget;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -84,7 +84,10 @@ final class SimulatedFrenoNode implements AutoCloseable {
         static final double SMALLEST_THRESHOLD = 0.2;
 
         static StoreSettings random(SimulatedCluster world) {
-            boolean sleeps = world.randomInt(3) == 0;
+            // A third of the stores become dormant: half by their own key, and half as one of a large node's stores.
+            int dormancy = world.randomInt(6);
+            boolean sleeps = dormancy == 0;
+            boolean isOneOfMany = dormancy == 1;
             return new StoreSettings(
                     randomThreshold(world),
                     world.randomInt(2) == 0 ? LagMethod.BY_POSITION : LagMethod.BY_POSITION_IF_POSSIBLE,
@@ -94,7 +97,8 @@ final class SimulatedFrenoNode implements AutoCloseable {
                             Duration.ZERO,
                             Duration.ofSeconds(1),
                             Duration.ofSeconds(sleeps ? 3 : 0)),
-                    new IdleStoreSettings(Duration.ofSeconds(2), IdleStoreSettings.WAKE_LIMIT, false));
+                    new IdleStoreSettings(
+                            Duration.ofSeconds(2), IdleStoreSettings.WAKE_LIMIT, isOneOfMany ? 0 : 1, false));
         }
 
         static double randomThreshold(SimulatedCluster world) {
@@ -131,12 +135,12 @@ final class SimulatedFrenoNode implements AutoCloseable {
                     new SimulatedExecutor(world.scheduler, true));
             running = new RunningStores(new RunningStores.StoreDependencies(
                     stores,
-                    settings.dormancy(),
                     inventory,
                     source -> discovery.startDiscovery(source, () -> rules, moments),
                     group,
-                    new RunningStore.SharedServices(
+                    new StoreServices(
                             new SimulatedProbeThreads(moments),
+                            new ProbeBudget(settings.dormancy()),
                             ProbeObserver.NONE,
                             new NoOpHostCheckObserver(),
                             fetcher,
@@ -367,7 +371,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
         }
 
         @Override
-        protected void registerLoop(ManualProbeLoop loop) {
+        void registerLoop(ManualProbeLoop loop) {
             world.scheduler.addRepeatingTask(new SimulationScheduler.RepeatingTask() {
                 @Override
                 public long dueNanos() {
@@ -382,7 +386,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
         }
 
         @Override
-        protected List<InetAddress> lookUpAddresses(String name) {
+        List<InetAddress> lookUpAddresses(String name) {
             SimulatedServer server = world.addresses.get(new InstanceKey(name, SimulatedServer.PORT));
             return server == null ? List.of() : List.of(server.machine);
         }

@@ -66,6 +66,10 @@ public final class BacklogEstimator {
         }
     }
 
+    public boolean hasUnappliedWrites() {
+        return !unapplied.isEmpty();
+    }
+
     private void enqueue(double bytes, double countedAt) {
         queueEmptyAt = Math.max(queueEmptyAt, countedAt) + bytes / speed.bytesPerSecond(countedAt);
     }

@@ -108,7 +108,7 @@ public final class ConfigKeys {
                 Foresight | boolean | false | guards | [refuse plain write checks](turns.md#plain-checks) while a replica's backlog is too large
                 ProbeIntervalMillis | integer, 1–60000 | 50 | rare | time between two [probes of a host](databases.md#queries)
                 MaxProbeMillis | integer, 0–60000 | 500 | rare | probe interval for hosts whose lag is [far below the threshold](databases.md#queries); 0 turns this slower probing off
-                DormantProbeMillis | integer, 0–300000 | 0 | rare | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
+                DormantProbeMillis | integer, 0–300000 | 0 | rare | least time between two rounds of probes [while no client checks the store](#stores-that-nobody-asks-about); with 0, the node decides
                 ProbeDeadlineMillis | integer, 1–60000 | 1000 | rare | timeout for connecting to a host, and for each query. A [login](databases.md#logins-that-are-slow-or-hang) gets at least 12 s
                 CacheMillis | integer, 0–86400000 | 0 | original, rare | how long the result of a successful probe is reused. A lag that is measured by position or heartbeat is not reused once it may have grown past the threshold
                 FreshnessMillis | integer, 1–86400000 | | guards, rare | age at which a value becomes stale, so that checks \

@@ -68,7 +68,7 @@ public final class PrimaryMonitor {
             }
             if (tracker.hasLastingOverload() && !apps.isEmpty()) {
                 // Blocked jobs send no check, and a dormant store counts no sessions.
-                store.onDemandProbing().postponeDormancy(now.nanos());
+                store.demand().assumeCheckAt(now.nanos());
             }
         }
         waits.setOverloadedStores(overloaded);

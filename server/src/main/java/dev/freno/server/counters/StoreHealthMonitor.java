@@ -1,6 +1,5 @@
 package dev.freno.server.counters;
 
-import dev.freno.core.check.CheckReason;
 import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.store.StoreKey;
@@ -21,7 +20,7 @@ import java.util.stream.Collectors;
  * checks.
  *
  * <p>A follower cannot answer checks, so it judges health by its own probes, and counts nothing. Otherwise a new leader
- * would report healthy stores as long unhealthy. Checks that find a dormant store stale are not counted either.
+ * would report healthy stores as long unhealthy. A dormant store is judged by its last round, and not counted either.
  *
  * <p>Only one thread may call {@link #checkAllStores}; reading is thread-safe.
  */
@@ -62,14 +61,15 @@ public final class StoreHealthMonitor {
     }
 
     private boolean isHealthy(LiveStore store, Moment now) {
+        if (stores.dependsOnDormantStore(store)) {
+            return stores.evaluateStore(store, now).isAllowed();
+        }
         CheckRequest check = Checker.internalCheckRequest(store.key());
         CheckVerdict verdict = checker.check(check);
         if (verdict instanceof CheckVerdict.NoLeader) {
             return checker.isStoreHealthy(store, now);
         }
-        if (!(verdict.reason() == CheckReason.STALE && store.isDormant())) {
-            counters.count(check, verdict);
-        }
+        counters.count(check, verdict);
         return verdict.isAllowed();
     }
 

@@ -1,6 +1,7 @@
 package dev.freno.server.features;
 
 import dev.freno.server.config.FeatureConfigReader;
+import dev.freno.server.config.NodeConfig;
 
 /** Declares a feature's configuration keys and metrics, and creates the feature for a node. */
 public interface FeatureFactory extends FeatureConfigReader {
@@ -10,6 +11,11 @@ public interface FeatureFactory extends FeatureConfigReader {
      */
     default String metricDefinitions() {
         return "";
+    }
+
+    /** Returns whether the feature lets clients read the stores' health without a check, so that no store may be dormant. */
+    default boolean publishesHealthOfStores(NodeConfig config) {
+        return false;
     }
 
     /** Creates the feature for a node that has not been started yet. */

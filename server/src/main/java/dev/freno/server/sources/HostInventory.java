@@ -7,6 +7,7 @@ import dev.freno.server.events.EventPublisher;
 import dev.freno.server.net.BackgroundWorker;
 import dev.freno.server.sources.replication.ReplicationDiscovery;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -155,6 +156,17 @@ public final class HostInventory implements AutoCloseable {
         });
     }
 
+    /** Fetches one host list now if its refresh has become due while its store was paused. */
+    public void refreshIfDue(StoreHostInventory store) {
+        if (!store.wasCurrentAt(moments.now().nanos())) {
+            runOnInventoryThread(() -> {
+                if (stores.contains(store)) {
+                    runLoggingFailures(() -> store.refreshIfDue(moments.now().nanos()));
+                }
+            });
+        }
+    }
+
     /** Stops refreshing host lists, and discards the results of running fetches. Idempotent. */
     @Override
     public void close() {
@@ -167,7 +179,9 @@ public final class HostInventory implements AutoCloseable {
         long now = moments.now().nanos();
         // Start with the host list that was fetched longest ago, so that no store starves while hung fetches occupy
         // most threads.
-        stores.stream()
+        List<StoreHostInventory> active = new ArrayList<>(stores);
+        active.removeIf(store -> store.skipIfPaused(now));
+        active.stream()
                 .sorted(Comparator.comparingLong(StoreHostInventory::lastFetchStartedNanos))
                 .forEach(store -> runLoggingFailures(() -> store.refreshIfDue(now)));
     }

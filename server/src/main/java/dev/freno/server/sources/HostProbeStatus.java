@@ -17,6 +17,11 @@ public interface HostProbeStatus {
         return true;
     }
 
+    /** Returns whether the store is dormant and between two rounds of probes, so that its hosts need no refresh. */
+    default boolean isPaused() {
+        return false;
+    }
+
     /**
      * Receives hosts that were found by following replication, together with the reasons why they may be incomplete.
      * Checks must see both at once.

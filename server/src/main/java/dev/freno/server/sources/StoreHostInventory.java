@@ -95,6 +95,10 @@ public final class StoreHostInventory {
     private boolean isLate;
     private long lastFetchStartedNanos = Long.MIN_VALUE / 2;
     private long nextFetchNanos;
+
+    /** When the next fetch was due after the last one that has ended. */
+    private volatile long currentUntilNanos = Long.MIN_VALUE;
+
     private @Nullable String reportedFailure;
     private long reportedFailureNanos;
 
@@ -124,6 +128,31 @@ public final class StoreHostInventory {
     /** Returns the findings that the store has last received; null before the first. May be called from any thread. */
     public @Nullable ReplicationFindings findings() {
         return deliveredFindings;
+    }
+
+    /** Returns whether the store has the result of each fetch that was due at the given instant. Thread-safe. */
+    public boolean wasCurrentAt(long nanos) {
+        return nanos <= currentUntilNanos;
+    }
+
+    /** Lets time pass if the inventory is paused, and returns whether it is. Otherwise, the time would count as a JVM pause. */
+    boolean skipIfPaused(long now) {
+        boolean isPaused = isPaused();
+        nowNanos = isPaused ? now : nowNanos;
+        return isPaused;
+    }
+
+    /** Returns whether no fetch is running, and no store needs one. A static list is always read, which costs nothing. */
+    private boolean isPaused() {
+        if (isFetching || (isStatic && confirmedNanos == null)) {
+            return false;
+        }
+        for (HostProbeStatus subscriber : subscribers.keySet()) {
+            if (!subscriber.isPaused()) {
+                return false;
+            }
+        }
+        return !subscribers.isEmpty();
     }
 
     HostDiscoverySource source() {
@@ -237,10 +266,17 @@ public final class StoreHostInventory {
         Executor thread = isStatic ? Runnable::run : context.fetching();
         Duration pause = confirmedNanos == null ? FIRST_RETRY : source.refreshInterval();
         try {
-            thread.execute(() -> context.inventoryThread().execute(runFetch(now)));
-            nextFetchNanos = now
+            long dueNanos = now
                     + (long) (pause.toNanos()
                             * (1 - JITTER + 2 * JITTER * context.random().nextDouble()));
+            thread.execute(() -> {
+                Runnable applyResult = runFetch(now);
+                context.inventoryThread().execute(() -> {
+                    applyResult.run();
+                    currentUntilNanos = isStatic ? Long.MAX_VALUE : dueNanos;
+                });
+            });
+            nextFetchNanos = dueNanos;
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
             // All threads for fetching host lists are busy. The next periodic tick tries again.
             isFetching = false;

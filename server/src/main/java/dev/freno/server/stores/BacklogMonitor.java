@@ -8,10 +8,10 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.OnDemandProbing.WriteDemand;
 import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeRequest;
 import dev.freno.server.stores.probe.SharedByteCounts;
+import dev.freno.server.stores.schedule.StoreDemand.WriteDemand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,6 +63,10 @@ final class BacklogMonitor {
 
     /** Returns the next probe for one of the loops that are connected to the store's only primary. */
     ProbeRequest nextProbe(ProbeLoop loop, long nowNanos) {
+        if (live.isDormant()) {
+            plannedCountNanos = Long.MAX_VALUE;
+            return ProbeRequest.NONE;
+        }
         if (source == null && loop.isOpen() && !estimators.isEmpty()) {
             return new ProbeRequest(ProbeRequest.ProbeType.BYTE_COUNT_SETUP, 0);
         }
@@ -149,7 +153,9 @@ final class BacklogMonitor {
         if (bytes > 0) {
             // A count that has waited for a commit includes that commit, so the time of the answer applies.
             estimators.values().forEach(estimator -> estimator.recordWrite((double) bytes, toSeconds(answeredNanos)));
-            live.onDemandProbing().probeFrequentlyUntil(sampler.demandEndNanos(), nowNanos);
+            if (live.demand().recordWritesUntil(sampler.demandEndNanos(), nowNanos)) {
+                live.rounds().requestProbes();
+            }
             publishBacklogs(nowNanos);
             if (live.state().backlogs().values().stream().anyMatch(backlog -> backlog.fill() >= FILL_OF_LARGE_WRITES)) {
                 sampler.expectBurst(nowNanos);
@@ -176,6 +182,13 @@ final class BacklogMonitor {
         estimators.remove(new Replica(metric, host));
     }
 
+    /** Forgets the writes in flight when the probes pause. Otherwise, the pause would be learned as a replica's usual delay. */
+    void onProbesPaused() {
+        estimators.values().removeIf(BacklogEstimator::hasUnappliedWrites);
+        sampler.restart();
+        live.setBacklogs(Map.of());
+    }
+
     void forgetRemovedHosts() {
         estimators.keySet().removeIf(replica -> !live.hasMetricValue(replica.host, replica.metric));
     }
@@ -191,11 +204,11 @@ final class BacklogMonitor {
         }
         boolean hasOnePrimary = primary != null;
         boolean lacksBytes = !hasOnePrimary || sampler.isRejected();
-        WriteDemand demand = live.onDemandProbing().takeWriteDemand();
+        WriteDemand demand = live.demand().takeWriteDemand();
         if (demand != WriteDemand.NONE) {
             sampler.recordDemand(demand == WriteDemand.TURN, nowNanos);
             if (lacksBytes && !estimators.isEmpty() && (!hasOnePrimary || sampler.takeSignOfWrites())) {
-                live.onDemandProbing().probeFrequently(nowNanos); // Foresight then needs the trend of the lag
+                live.probeFrequently(nowNanos); // Foresight then needs the trend of the lag
             }
         }
         live.setLacksByteCounts(lacksBytes && !estimators.isEmpty());

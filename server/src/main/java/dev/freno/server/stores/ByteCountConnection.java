@@ -40,7 +40,7 @@ final class ByteCountConnection implements ProbeListener {
     static ProbeLoop start(
             InstanceKey primary,
             DatabaseConnector connector,
-            RunningStore.SharedServices services,
+            StoreServices services,
             Object storeLock,
             BacklogMonitor backlogs) {
         ProbeLoop loop = new ProbeLoop(

@@ -63,9 +63,7 @@ final class ExternalMetricPoller implements Runnable {
      * Starts a poller for each external metric of a store. The callback receives the metric's index and its readings.
      */
     static List<ExternalMetricPoller> startAll(
-            StoreConfig store,
-            RunningStore.SharedServices services,
-            BiConsumer<Integer, Map<InstanceKey, MetricReading>> readings) {
+            StoreConfig store, StoreServices services, BiConsumer<Integer, Map<InstanceKey, MetricReading>> readings) {
         List<ExternalMetricPoller> started = new ArrayList<>();
         List<MetricSpec> metrics = store.spec().metrics();
         for (int i = store.databaseMetrics().size(); i < metrics.size(); i++) {

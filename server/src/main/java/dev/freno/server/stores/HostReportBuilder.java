@@ -6,15 +6,18 @@ import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.MetricReading.Value;
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.HostDiscoverySettings;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.stores.probe.ProbeIntervals;
-import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.schedule.ProbeBudget;
+import dev.freno.server.stores.schedule.ProbeDelay;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -24,31 +27,60 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares the readings of a store's hosts for reports, and adds advice to failures. Guarded by the store's lock. */
-record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeIntervals intervals, TimeSource moments) {
-    private static final double NANOS_PER_SECOND = 1e9;
+record HostReportBuilder(
+        StoreConfig config, LiveStore live, ProbedServers servers, ProbeBudget budget, TimeSource moments) {
 
     /** A report mentions the time of the next login attempt only if that attempt is at least this far away. */
     private static final long MIN_REPORTED_LOGIN_DELAY_NANOS =
             Duration.ofMinutes(1).toNanos();
 
-    /**
-     * Returns the readings of all hosts, with advice added to each failure. For a dormant store, each lag is reduced by
-     * the probe interval, because rare probes of the primary make the measured lag look longer.
-     */
-    List<List<HostReading>> annotateReadings(List<List<HostReading>> hosts, boolean isDormant) {
+    /** Returns the readings of all hosts, with advice added to each failure, and with the node's delay as a cause. */
+    List<List<HostReading>> annotateReadings(List<List<HostReading>> hosts) {
         Moment now = moments.now();
+        ProbeDelay delay = live.delayBehindRefusal(budget.delay(), now.nanos());
         return IntStream.range(0, hosts.size())
-                .mapToObj(metric -> {
-                    double overestimateSeconds = isDormant && ServerSettings.measuresLagByPosition(config, metric)
-                            ? intervals.baseInterval().toNanos() / NANOS_PER_SECOND
-                            : 0;
-                    return hosts.get(metric).stream()
-                            .map(host -> isReplicaMetricOnPrimary(host, metric)
-                                    ? withReading(host, null)
-                                    : annotateReadings(host, overestimateSeconds, now))
-                            .toList();
-                })
+                .mapToObj(metric -> hosts.get(metric).stream()
+                        .map(host -> isReplicaMetricOnPrimary(host, metric)
+                                ? withReading(host, null)
+                                : isExplainedByDelay(host, metric, delay, now)
+                                        ? withExplanation(host, delay.toExplanation())
+                                        : annotateReading(host, now))
+                        .toList())
                 .toList();
+    }
+
+    /** Returns whether a reading refuses writes, and would look the same on a healthy server because the probes are late. */
+    private boolean isExplainedByDelay(HostReading host, int metric, ProbeDelay delay, Moment now) {
+        MetricSpec spec = config.spec().metrics().get(metric);
+        return delay.explainsTimeouts()
+                && switch (host.reading()) {
+                    case null -> false;
+                    case Failure failure -> failure.kind() == ProbeFailureKind.TIMEOUT && !isAnyServerStopped();
+                    case Value value when value.lostPrimary() != null -> !isAnyServerStopped();
+                    case Value value when value.cause() != null -> false;
+                    case Value value when value.value() > spec.threshold() -> delay.explainsLag(spec, value.value());
+                    case Value value -> live.lastRound() == null && hasExpired(host, value, spec, now);
+                };
+    }
+
+    private static boolean hasExpired(HostReading host, Value value, MetricSpec metric, Moment now) {
+        return now.nanos() - value.atNanos() > metric.freshnessNanos()
+                || (host.trend() != null && host.trend().maxPossibleLag(now.nanos()) > metric.threshold());
+    }
+
+    /** No delay makes a server refuse connections, and a stopped primary makes the probes of its replicas time out. */
+    private boolean isAnyServerStopped() {
+        return servers.probedServers().values().stream().anyMatch(ProbedServer::refusesConnections);
+    }
+
+    private static HostReading withExplanation(HostReading host, ReadingExplanation why) {
+        return switch (host.reading()) {
+            case null -> host;
+            case Failure failure -> withReading(host, new Failure(failure.kind(), why, failure.atNanos()));
+            case Value value ->
+                withReading(
+                        host, new Value(value.value(), value.atNanos(), value.mayJump(), why, value.isLowerBound()));
+        };
     }
 
     /**
@@ -60,8 +92,7 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
                 && config.spec().metrics().get(metric).probeTarget() == ProbeTarget.REPLICAS;
     }
 
-    /** @param overestimateSeconds the number of seconds by which the measured lag may be too high */
-    private HostReading annotateReadings(HostReading host, double overestimateSeconds, Moment now) {
+    private HostReading annotateReading(HostReading host, Moment now) {
         return switch (host.reading()) {
             case Failure failure
             when failure.cause() == null && isFormerPrimaryThatIsDown(host.host()) ->
@@ -82,11 +113,7 @@ record HostReportBuilder(StoreConfig config, ProbedServers servers, ProbeInterva
                                         failure.why().withPrefixAndSuffix("", "; " + advice),
                                         failure.atNanos()));
             }
-            case Value lag
-            when overestimateSeconds > 0 && !lag.mayJump() && !lag.isLowerBound() ->
-                withReading(
-                        host,
-                        new Value(Math.max(0, lag.value() - overestimateSeconds), lag.atNanos(), false, lag.note()));
+
             case Value value -> host;
             case null -> host;
         };

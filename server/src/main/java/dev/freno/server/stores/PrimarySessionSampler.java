@@ -7,10 +7,10 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.store.TurnSettings;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.probe.ProbeIntervals;
 import dev.freno.server.stores.probe.ProbeRequest;
 import dev.freno.server.stores.probe.ProbeRequest.ProbeType;
 import dev.freno.server.stores.probe.ProbeResult;
+import dev.freno.server.stores.schedule.DemandLevel;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +23,17 @@ final class PrimarySessionSampler {
     /** For how long counts stay frequent after a request. A refused client gets a {@code Retry-After} of one second. */
     private static final long DEMAND_NANOS = Duration.ofSeconds(2).toNanos();
 
+    /** Up to this many rows, a process list is cheap enough to be read each second even if no client checks the store. */
+    private static final int SHORT_LIST_ROWS = 500;
+
+    /** With this pause for each row, a long process list costs a store without checks 10 to 20 kB a second. */
+    private static final long PAUSE_PER_ROW_NANOS = Duration.ofMillis(10).toNanos();
+
+    private static final long MIN_RARE_PAUSE_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** Longer pauses would let the usual number of sessions expire. */
+    private static final long MAX_RARE_PAUSE_NANOS = Duration.ofMinutes(2).toNanos();
+
     private static final long NOT_COUNTED = -1;
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -31,7 +42,7 @@ final class PrimarySessionSampler {
 
     private final LiveStore live;
     private final ProbedServers servers;
-    private final ProbeIntervals intervals;
+    private final StoreSchedule storeSchedule;
     private final MissingPrimaryAdvice missingPrimary;
     private final int capacity;
     private final boolean isEnabled;
@@ -47,6 +58,10 @@ final class PrimarySessionSampler {
     private int chunksBefore;
     private boolean isFrequent;
     private boolean isCountCoarse;
+    private int listedRows;
+
+    /** Whether no client checks the store, and its primary has a long process list. */
+    private boolean isRare;
     /** The CPU query that precedes the next count; null until that query has run. */
     private @Nullable TimedQuery cpuQuery;
 
@@ -57,10 +72,10 @@ final class PrimarySessionSampler {
 
     /** @param isService false within {@code freno change}, which watches the primary itself */
     PrimarySessionSampler(
-            StoreSpec spec, LiveStore live, ProbedServers servers, ProbeIntervals intervals, boolean isService) {
+            StoreSpec spec, LiveStore live, ProbedServers servers, StoreSchedule storeSchedule, boolean isService) {
         this.live = live;
         this.servers = servers;
-        this.intervals = intervals;
+        this.storeSchedule = storeSchedule;
         this.missingPrimary = new MissingPrimaryAdvice(spec, live, servers);
         this.capacity = spec.policy().turns().capacity();
         this.hidesWaitsForCores = spec.key().type().equals("mysql");
@@ -78,17 +93,26 @@ final class PrimarySessionSampler {
     }
 
     private boolean isCounting() {
-        return isEnabled && (intervals.isLeader() || needsUsualSessions) && !live.isDormant();
+        return isEnabled && (storeSchedule.isLeader() || needsUsualSessions);
     }
 
     ProbeRequest nextProbe() {
         long intervalNanos = Math.round(schedule.interval(isFrequent) * NANOS_PER_SECOND);
-        if (!intervals.isLeader()) {
-            intervalNanos = Math.max(intervalNanos, intervals.baseInterval().toNanos());
+        if (!storeSchedule.isLeader()) {
+            intervalNanos =
+                    Math.max(intervalNanos, storeSchedule.intervalOfRole().toNanos());
+        }
+        if (countsRarely()) {
+            long pauseNanos = Math.clamp(listedRows * PAUSE_PER_ROW_NANOS, MIN_RARE_PAUSE_NANOS, MAX_RARE_PAUSE_NANOS);
+            intervalNanos = Math.max(intervalNanos, pauseNanos);
         }
         long dueNanos = countedNanos == NOT_COUNTED ? 0 : countedNanos + intervalNanos;
         ProbeType type = cpuQuery == null && needsCpuQuery() ? ProbeType.CPU_QUERY : ProbeType.ACTIVE_SESSIONS;
         return isCounting() ? new ProbeRequest(type, dueNanos) : ProbeRequest.NONE;
+    }
+
+    private boolean countsRarely() {
+        return live.isDormant() || isRare;
     }
 
     /**
@@ -96,24 +120,31 @@ final class PrimarySessionSampler {
      * time for that, and mostly stays quick on a saturated machine. A coarse count runs the CPU query anyway.
      */
     private boolean needsCpuQuery() {
-        return hidesWaitsForCores && needsUsualSessions && intervals.isLeader() && !isCountCoarse;
+        return hidesWaitsForCores
+                && needsUsualSessions
+                && storeSchedule.isLeader()
+                && !isCountCoarse
+                && !countsRarely();
     }
 
     /** Follows the requests of jobs, and changes of the primary. */
     void runTimer(long nowNanos) {
         ProbedServer primary = isCounting() ? servers.findOnlyPrimary() : null;
         if (primary == null || primary.connectionFailure() != null) {
-            // A dormant store reports the problem, too, because its next check would be refused.
-            discardCount(isEnabled && capacity > 0 && intervals.isLeader() ? missingPrimary.findProblem() : null);
+
+            discardCount(isEnabled && capacity > 0 && storeSchedule.isLeader() ? missingPrimary.findProblem() : null);
             return;
         }
         if (live.takeDemandForSessionCounts()) {
             demandUntilNanos = nowNanos + DEMAND_NANOS;
         }
         boolean wasFrequent = isFrequent;
-        isFrequent = intervals.isLeader()
+        boolean wasRare = isRare;
+        isRare = listedRows > SHORT_LIST_ROWS && storeSchedule.demandLevel(nowNanos) == DemandLevel.WATCHED;
+        isFrequent = storeSchedule.isLeader()
+                && !countsRarely()
                 && (nowNanos < demandUntilNanos || live.turns().needsFrequentCounts(nowNanos));
-        if (followPrimary(primary) || (isFrequent && !wasFrequent)) {
+        if (followPrimary(primary) || (isFrequent && !wasFrequent) || (wasRare && !isRare)) {
             primary.loop.wakeAt(nowNanos);
         }
     }
@@ -158,10 +189,12 @@ final class PrimarySessionSampler {
         followPrimary(server);
         countedNanos = queries.getFirst().askedNanos;
         switch (result) {
-            case ProbeResult.ActiveSessions(int count, boolean includesBinlogDumps) -> {
+            case ProbeResult.ActiveSessions(int count, boolean includesBinlogDumps, int rows) -> {
                 isCountCoarse = includesBinlogDumps;
+                listedRows = rows;
                 int sessions = Math.max(0, count - (includesBinlogDumps ? servers.countDirectReplicas(server) : 0));
-                if (intervals.isLeader()) {
+                // Rare counts, like those of a follower, only give an upper bound for the usual sessions.
+                if (storeSchedule.isLeader() && !countsRarely()) {
                     long waitedNanos = hidesWaitsForCores ? queries.getFirst().durationNanos : 0;
                     live.turns().recordActiveSessions(sessions, chunksBefore, waitedNanos, nowNanos);
                 } else {

@@ -5,11 +5,11 @@ import dev.freno.core.reading.MetricReading.Failure;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.probe.ProbeIntervals;
 import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeRequest;
 import dev.freno.server.stores.probe.ProbeRequest.ProbeType;
 import dev.freno.server.stores.probe.ProbeSchedule;
+import dev.freno.server.stores.schedule.ProbePlan;
 import dev.freno.server.topology.LocalWrites.ProbeContext;
 import dev.freno.server.topology.ObservedServer;
 import dev.freno.server.topology.ReplicationChannelHistory;
@@ -98,6 +98,9 @@ final class ProbedServer implements ObservedServer {
     private long nextStatusNanos = AT_ONCE;
     private long nextPositionNanos = AT_ONCE;
     private long nextReconnectNanos = AT_ONCE;
+
+    /** The instant up to which all probes that were due have been answered, or have failed with the connection. */
+    private long answeredUntilNanos = Long.MIN_VALUE;
 
     /**
      * When to run all probes of this server ahead of schedule, for example because a client's check needs fresh values;
@@ -451,6 +454,7 @@ final class ProbedServer implements ObservedServer {
      */
     void scheduleProbeAt(long atNanos) {
         probeAllNanos = Math.min(probeAllNanos, atNanos);
+        answeredUntilNanos = Long.MIN_VALUE;
         loop.wakeAt(atNanos);
     }
 
@@ -460,6 +464,22 @@ final class ProbedServer implements ObservedServer {
      */
     void scheduleProbeWithin(Duration time, long nowNanos) {
         scheduleProbeAt(nowNanos + (long) (phase * time.toNanos()));
+    }
+
+    /** Schedules the probes of the server's role and position for the given instant, and wakes the paused loop. */
+    void scheduleRoundAt(long atNanos) {
+        nextStatusNanos = atNanos;
+        nextPositionNanos = atNanos;
+        loop.wakeAt(atNanos);
+    }
+
+    void recordAnswersUntil(long nanos) {
+        answeredUntilNanos = nanos;
+    }
+
+    /** Returns whether a round that began at the given instant can expect nothing more from the server. */
+    boolean hasAnsweredSince(long nanos) {
+        return (answeredUntilNanos >= nanos && !loop.isAddressUnconfirmed()) || loop.isWaitingAfterRefusal(nanos);
     }
 
     void queueImmediateProbe(ProbeRequest request) {
@@ -478,8 +498,7 @@ final class ProbedServer implements ObservedServer {
         if (probeAllNanos != NEVER) {
             schedule.probeAt(probeAllNanos);
             nextStatusNanos = Math.min(
-                    nextStatusNanos,
-                    Math.max(probeAllNanos, statusReadNanos + ProbeIntervals.REPLICATION_STATUS.toNanos()));
+                    nextStatusNanos, Math.max(probeAllNanos, statusReadNanos + ProbePlan.STATUS_INTERVAL.toNanos()));
             nextPositionNanos = Math.min(nextPositionNanos, probeAllNanos);
             probeAllNanos = NEVER;
         }

@@ -12,8 +12,8 @@ import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeRequest;
 import dev.freno.server.stores.probe.ProbeRequest.ProbeType;
 import dev.freno.server.stores.probe.ProbeSchedule;
-import dev.freno.server.stores.probe.ProbeSchedule.RecentClientRequests;
 import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.stores.schedule.StoreDemand;
 import dev.freno.server.topology.ClusterServers;
 import dev.freno.server.topology.ReplicationRoles;
 import dev.freno.server.topology.ServerStatus;
@@ -60,11 +60,14 @@ final class ProbedServers {
      */
     private static final int MAX_UNLISTED = 16;
 
+    /** In a round, replicas are probed this much later than their primary, so that most have reached its new position. */
+    private static final long REPLICA_DELAY_NANOS = Duration.ofMillis(30).toNanos();
+
     private static final double GOLDEN_RATIO = 0.618033988749895;
 
     private final StoreConfig config;
     private final ServerSettings settings;
-    private final RecentClientRequests demand;
+    private final StoreDemand demand;
     private final TimeSource moments;
     private final Function<InstanceKey, ProbeLoop> loopStarter;
     private final boolean needsTopology;
@@ -110,6 +113,8 @@ final class ProbedServers {
 
     private boolean isClosed;
 
+    private volatile int serverCount;
+
     /**
      * Creates an empty set of servers.
      *
@@ -118,7 +123,7 @@ final class ProbedServers {
      */
     ProbedServers(
             StoreConfig config,
-            RecentClientRequests demand,
+            StoreDemand demand,
             TimeSource moments,
             double firstPhase,
             Function<InstanceKey, ProbeLoop> loopStarter) {
@@ -171,6 +176,11 @@ final class ProbedServers {
 
     Map<InstanceKey, ProbedServer> probedServers() {
         return probedServers;
+    }
+
+    /** Returns the number of probed servers. Thread-safe. */
+    int serverCount() {
+        return serverCount;
     }
 
     ReplicaLagCalculator primaryPositions() {
@@ -428,6 +438,36 @@ final class ProbedServers {
         long nowNanos = moments.now().nanos();
         lastProbeAllNanos = time.compareTo(config.probe().interval()) <= 0 ? nowNanos : lastProbeAllNanos;
         probedServers.values().forEach(server -> server.scheduleProbeWithin(time, nowNanos));
+    }
+
+    /** Probes the roles, positions and lags at once. Other metrics keep their own times, because their queries may be costly. */
+    void scheduleRound() {
+        long nowNanos = moments.now().nanos();
+        lastProbeAllNanos = nowNanos;
+        for (ProbedServer server : probedServers.values()) {
+            long atNanos = nowNanos + (roles().primariesOf().containsKey(server.key) ? REPLICA_DELAY_NANOS : 0);
+            for (int metric = 0; metric < config.databaseMetrics().size(); metric++) {
+                if (config.databaseMetrics().get(metric).isTimeLagMetric()) {
+                    server.schedule.expireCachedReading(metric);
+                    server.schedule.probeAt(metric, atNanos);
+                }
+            }
+            server.scheduleRoundAt(atNanos);
+        }
+    }
+
+    /** Discards the cached readings, because those of a dormant store are too old for checks. */
+    void expireCachedReadings() {
+        for (ProbedServer server : probedServers.values()) {
+            IntStream.range(0, config.databaseMetrics().size()).forEach(server.schedule::expireCachedReading);
+        }
+    }
+
+    /** Returns whether each server has answered the probes that a round has made due, or has failed. */
+    boolean haveAllAnsweredSince(long roundNanos) {
+        long nanos = Math.max(roundNanos, lastProbeAllNanos);
+        return !isTopologyOutdated
+                && probedServers.values().stream().allMatch(server -> server.hasAnsweredSince(nanos));
     }
 
     /** Reconnects at once to all disconnected servers, including those that refused the login. */
@@ -706,6 +746,7 @@ final class ProbedServers {
             return isGone;
         });
         wanted.forEach(server -> probedServers.computeIfAbsent(server, this::startProbing));
+        serverCount = probedServers.size();
     }
 
     private ProbedServer startProbing(InstanceKey key) {
@@ -715,7 +756,7 @@ final class ProbedServers {
         ProbedServer server = new ProbedServer(
                 key,
                 loopStarter.apply(key),
-                new ProbeSchedule(config.databaseMetrics(), config.probe(), demand),
+                new ProbeSchedule(config.databaseMetrics(), config.probe(), demand::lowestThreshold),
                 lastPhase);
         ProbedServer.StateKeptOnReload before = stateBeforeReload.remove(key);
         if (before != null) {

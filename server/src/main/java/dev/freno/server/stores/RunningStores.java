@@ -1,7 +1,5 @@
 package dev.freno.server.stores;
 
-import dev.freno.core.check.StoreState;
-import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.config.HostDiscoverySettings;
@@ -11,13 +9,15 @@ import dev.freno.server.sources.HostDiscoverySource;
 import dev.freno.server.sources.HostInventory;
 import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.StoreHostInventory;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
+import dev.freno.server.stores.schedule.ProbeBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -41,19 +40,16 @@ import org.slf4j.LoggerFactory;
  * them on a reload while checks continue, and {@link #close} stops them.
  *
  * <p>A store with a changed configuration is built next to the old one, and replaces it once its hosts have been
- * probed. If the hosts or host discovery do not answer, the new store takes over after {@link #firstReadingsTimeout} anyway, and
+ * probed. If the hosts or host discovery do not answer, the new store takes over after {@link StoreSchedule#readingsTimeout} anyway, and
  * refuses checks until it has readings.
  *
  * <p>Thread-safe. Checks never wait for a reload, because they read {@link StoreRegistry}, which is replaced atomically.
  */
 public final class RunningStores implements AutoCloseable {
-    /** The time allowed for a new store's first readings. A store with a high lag threshold gets more. */
+    /** The time allowed for the first readings of a store that replaces none. */
     private static final Duration FIRST_READINGS_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration MAX_FIRST_READINGS_TIMEOUT = Duration.ofMinutes(5);
-
     private static final Logger LOG = LoggerFactory.getLogger(RunningStores.class);
-    private static final long TICK_MILLIS = 20;
 
     private final StoreDependencies services;
     /** The stores that answer checks. Reports read this map without the lock. */
@@ -63,6 +59,7 @@ public final class RunningStores implements AutoCloseable {
     private final Map<StoreKey, StartedStore> pending = new ConcurrentHashMap<>();
 
     private final ScheduledExecutorService thread;
+    private final StoreTimers timers;
     private final ApplicableMetrics applicableMetrics = new ApplicableMetrics();
 
     /** The configuration of each store, with the metrics that apply at present. */
@@ -78,11 +75,11 @@ public final class RunningStores implements AutoCloseable {
      */
     public record StoreDependencies(
             StoreRegistry stores,
-            IdleStoreSettings dormancy,
+
             HostInventory inventory,
             Function<HostDiscoverySettings, HostDiscoverySource> sources,
             NodeGroupEventDispatcher group,
-            RunningStore.SharedServices shared,
+            StoreServices shared,
             ScheduledExecutorService thread,
             Runnable changed) {}
 
@@ -109,6 +106,10 @@ public final class RunningStores implements AutoCloseable {
     public RunningStores(StoreDependencies services) {
         this.services = services;
         this.thread = services.thread();
+        ProbeBudget budget = services.shared().budget();
+        this.timers =
+                new StoreTimers(thread, budget, services.shared().moments(), this::rebuildStoresWhoseMetricsChange);
+        services.stores().setProbeDelaySource(budget::delay);
     }
 
     public static ScheduledExecutorService newTimerThread() {
@@ -125,36 +126,18 @@ public final class RunningStores implements AutoCloseable {
     public synchronized void start(List<StoreConfig> stores) {
         applicableMetrics.setConfiguredStores(stores);
         configured = indexByKey(stores);
+        services.shared().budget().setStoreCount(stores.size());
         serving.putAll(startStores(buildStores(stores), List.of()));
         updateStoreRegistry();
-        var _ = thread.scheduleWithFixedDelay(this::runTimers, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    /** Runs the timers of all stores. A bug in one store must not stop the others. */
-    private void runTimers() {
-        Moment now = services.shared().moments().now();
-        for (Map<StoreKey, StartedStore> stores : List.of(serving, pending)) {
-            for (StartedStore running : stores.values()) {
-                try {
-                    running.store()
-                            .setHostDiscoveryFailing(running.hosts().state().isFailing());
-                    running.store().runTimers(now);
-                } catch (RuntimeException | Error e) {
-                    LOG.error("a step of {} failed", running.store().key(), e);
-                }
-            }
-        }
-        try {
-            rebuildStoresWhoseMetricsChange();
-        } catch (RuntimeException e) {
-            LOG.error("a store could not be rebuilt", e);
-        }
+        timers.tickSoon();
     }
 
     /** Rebuilds a store, as a reload does, when its first replica appears or its last one is skipped or forgotten. */
     private void rebuildStoresWhoseMetricsChange() {
-        for (StoreKey key : applicableMetrics.storesDependentOnReplicas()) {
-            rebuildStoreIfMetricsChange(key);
+        try {
+            applicableMetrics.storesDependentOnReplicas().forEach(this::rebuildStoreIfMetricsChange);
+        } catch (RuntimeException e) {
+            LOG.error("a store could not be rebuilt", e);
         }
     }
 
@@ -162,6 +145,7 @@ public final class RunningStores implements AutoCloseable {
         StartedStore running = serving.get(key);
         if (running != null
                 && !thread.isShutdown()
+                && !running.store().isPaused()
                 && applicableMetrics.recordReplicas(key, running.store().hasCountedReplicas())) {
             var _ = reloadStores(applicableMetrics.configuredStores());
         }
@@ -176,9 +160,17 @@ public final class RunningStores implements AutoCloseable {
     public synchronized Event.ConfigurationReloaded reloadStores(List<StoreConfig> latest) {
         List<StoreConfig> stores =
                 latest.stream().map(applicableMetrics::withApplicableMetrics).toList();
-        List<RunningStore> newStores = buildStores(stores.stream()
-                .filter(store -> !isRunningWithConfig(store, serving) && !isRunningWithConfig(store, pending))
-                .toList());
+        ProbeBudget budget = services.shared().budget();
+        budget.setStoreCount(stores.size());
+        List<RunningStore> newStores;
+        try {
+            newStores = buildStores(stores.stream()
+                    .filter(store -> !isRunningWithConfig(store, serving) && !isRunningWithConfig(store, pending))
+                    .toList());
+        } catch (IllegalArgumentException invalid) {
+            budget.setStoreCount(configured.size());
+            throw invalid;
+        }
         applicableMetrics.setConfiguredStores(latest);
         Map<StoreKey, StoreConfig> before = configured;
         configured = indexByKey(stores);
@@ -243,12 +235,12 @@ public final class RunningStores implements AutoCloseable {
 
     /** Creates and validates the stores, without starting any probe. */
     private List<RunningStore> buildStores(List<StoreConfig> stores) {
-        Moment now = services.shared().moments().now();
+        IdleStoreSettings idleStores = services.shared().budget().settings();
         List<RunningStore> newStores = new ArrayList<>();
         for (StoreConfig store : stores) {
             try {
-                LiveStore live =
-                        new LiveStore(store.spec(), services.dormancy().newOnDemandProbing(store, now.nanos()));
+                LiveStore live = new LiveStore(store.spec(), idleStores.wakeLimitOf(store));
+                live.demand().setFirstCheckCallback(timers::tickSoon);
                 newStores.add(new RunningStore(store, live, services.shared()));
                 // Create the store's host discovery only to validate its settings, such as a certificate file.
                 var _ = services.sources().apply(store.source());
@@ -279,28 +271,12 @@ public final class RunningStores implements AutoCloseable {
         Map<StoreKey, StartedStore> startedStores = new HashMap<>();
         for (RunningStore store : newStores) {
             StartedStore before = replaced.get(store);
-            Duration limit = before == null ? FIRST_READINGS_TIMEOUT : firstReadingsTimeout(store.config());
-            startedStores.put(
-                    store.key(),
-                    new StartedStore(
-                            store, startHostDiscovery(store, before), store.awaitFirstReadings(limit), before));
+            Duration limit = before == null ? FIRST_READINGS_TIMEOUT : StoreSchedule.readingsTimeout(store.config());
+            StoreHostInventory hosts = startHostDiscovery(store, before);
+            store.setHostDiscovery(StoreDiscovery.of(services.inventory(), hosts));
+            startedStores.put(store.key(), new StartedStore(store, hosts, store.awaitFirstReadings(limit), before));
         }
         return startedStores;
-    }
-
-    /**
-     * Returns the longest time for which the old store keeps answering checks after a reload, while its replacement
-     * collects readings. The time grows with the lag threshold: to measure a lag of 30 s, the new store needs the
-     * primary's positions of the last 30 s.
-     */
-    static Duration firstReadingsTimeout(StoreConfig store) {
-        double highest = store.spec().metrics().stream()
-                .filter(MetricSpec::isTimeLagMetric)
-                .mapToDouble(MetricSpec::threshold)
-                .max()
-                .orElse(0);
-        long seconds = (long) Math.min(highest + 2, (double) MAX_FIRST_READINGS_TIMEOUT.toSeconds());
-        return Duration.ofSeconds(Math.max(seconds, FIRST_READINGS_TIMEOUT.toSeconds()));
     }
 
     /**
@@ -422,6 +398,10 @@ public final class RunningStores implements AutoCloseable {
                         pending.values().stream()
                                 .map(running -> running.store().config().spec())
                                 .toList());
+        timers.setStores(Stream.concat(serving.values().stream(), pending.values().stream())
+                .map(StartedStore::store)
+                .sorted(Comparator.comparing(RunningStore::key))
+                .toList());
         services.changed().run();
     }
 
@@ -440,21 +420,15 @@ public final class RunningStores implements AutoCloseable {
         }
         StoreRegistry stores = services.stores();
         LiveStore live = found.store().stateForChecks();
-        Map<StoreKey, StoreState> required = new HashMap<>(stores.statesOfRequiredStores(live));
+
         Moment now = services.shared().moments().now();
-        required.replaceAll((key, state) -> {
-            StartedStore other = serving.get(key);
-            return other != null && other.store().stateForChecks().isDormant()
-                    ? other.store()
-                            .report(other.hosts().state())
-                            .withLastKnownValues(now)
-                            .state()
-                    : state;
-        });
+
         return found.store()
                 .report(found.hosts().state())
                 .withRequiredStores(
-                        required, stores.writeRefusalPeriod(live), stores.unhealthyInShareDomain(live, now.nanos()));
+                        stores.statesOfRequiredStores(live),
+                        stores.writeRefusalPeriod(live),
+                        stores.unhealthyInShareDomain(live, now.nanos()));
     }
 
     /** Returns what discovery by replication has last found for a store; null before its first result. */

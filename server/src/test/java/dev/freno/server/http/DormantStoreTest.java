@@ -6,7 +6,6 @@ import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.lab.Eventually;
 import dev.freno.server.http.RawHttpClient.Response;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,7 +31,7 @@ class DormantStoreTest {
     @BeforeEach
     void start() {
         node = new TestNode();
-        node.stores.dormancy.setProbeAllHostsCallback(alarms::incrementAndGet);
+        node.stores.ok.rounds().setProbeAllCallback(alarms::incrementAndGet);
         makeDormant(node);
     }
 
@@ -48,8 +47,7 @@ class DormantStoreTest {
         slept.moments.advance(Duration.ofSeconds(61));
         read(slept, 0.3);
         slept.moments.advance(Duration.ofSeconds(1));
-        assertThat(slept.stores.dormancy.becomeDormantIfIdle(slept.moments.now().nanos()))
-                .isTrue();
+        assertThat(slept.stores.ok.becomeDormant(slept.moments.now())).isTrue();
     }
 
     private static void read(TestNode reading, double value) {
@@ -179,7 +177,7 @@ class DormantStoreTest {
     void waitingCheckReturnsNoLeaderWhenLeadershipIsLost() {
         CompletableFuture<Response> answer = waiting("GET", CHECK);
         node.group.leading = false;
-        node.stores.dormancy.onBecameFollower();
+        node.stores.ok.rounds().onBecameFollower();
         assertThat(answer.join().status()).isEqualTo(404);
         assertThat(answer.join().body()).contains("NO_LEADER");
     }
@@ -191,9 +189,9 @@ class DormantStoreTest {
     @Test
     void forwardedCheckWaitsForAProbeWhenItsNodeBecomesLeader() {
         try (TestNode follower = TestNode.createFollower()) {
-            follower.stores.dormancy.setProbeAllHostsCallback(alarms::incrementAndGet);
-            long later = follower.moments.now().nanos() + 2 * IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
-            assertThat(follower.stores.dormancy.becomeDormantIfIdle(later)).isTrue();
+            follower.stores.ok.rounds().setProbeAllCallback(alarms::incrementAndGet);
+
+            assertThat(follower.stores.ok.becomeDormant(follower.moments.now())).isTrue();
             CompletableFuture<Response> answer = follower.requestAsync("GET", CHECK);
             follower.awaitPendingForwardedRequests(1);
             follower.group.leading = true;
@@ -208,7 +206,7 @@ class DormantStoreTest {
     void checkOnAFollowerDoesNotWakeTheStore() throws IOException {
         node.group.leading = false;
         assertThat(node.get(CHECK).status()).isEqualTo(404);
-        assertThat(node.stores.dormancy.isDormant()).isTrue();
+        assertThat(node.stores.ok.rounds().isDormant()).isTrue();
     }
 
     @Test
@@ -238,7 +236,7 @@ class DormantStoreTest {
         assertThat(node.get("/metrics").body()).contains("freno_stores_dormant 1.0");
         node.counters.healthMonitor().checkAllStores(node.moments.now());
         assertThat(node.get("/aggregated-metrics").status()).isEqualTo(200);
-        assertThat(node.stores.dormancy.isDormant()).isTrue();
+        assertThat(node.stores.ok.rounds().isDormant()).isTrue();
         assertThat(alarms).hasValue(0);
     }
 
@@ -251,7 +249,7 @@ class DormantStoreTest {
                 .startsWith(
                         "{\"StatusCode\":200,\"Reason\":\"OK\",\"Text\":\"app may write to ok now: replica-1:3306 is 0.30 s"
                                 + " behind, the threshold is 1 s. The store is dormant: a check first waits for new values.\"");
-        assertThat(node.stores.dormancy.isDormant()).isTrue();
+        assertThat(node.stores.ok.rounds().isDormant()).isTrue();
 
         node.get("/throttle-app/app");
         assertThat(node.get("/explain/app/mysql/ok").body()).doesNotContain("a check first waits");

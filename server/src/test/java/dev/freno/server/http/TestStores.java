@@ -11,12 +11,11 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.OnDemandProbing;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,13 +39,7 @@ public final class TestStores {
 
     public boolean areGone;
 
-    /** The idle state of the store {@code ok}, through which a test can make that store idle. */
-    public final OnDemandProbing dormancy = new OnDemandProbing(
-            IdleStoreSettings.DEFAULT_IDLE_TIMEOUT,
-            Duration.ofSeconds(5),
-            Duration.ofSeconds(10).toNanos());
-
-    public final LiveStore ok = addStore("ok", dormancy, "default");
+    public final LiveStore ok = addStore("ok", Duration.ofSeconds(5), "default");
     public final LiveStore over = addStore("over", "default");
     public final LiveStore equal = addStore("equal", "default");
     public final LiveStore cold = addStore("cold", "default");
@@ -55,10 +48,10 @@ public final class TestStores {
     public final LiveStore two = addStore("two", "lag", "threads");
 
     private LiveStore addStore(String name, String... metrics) {
-        return addStore(name, new OnDemandProbing(), metrics);
+        return addStore(name, IdleStoreSettings.WAKE_LIMIT, metrics);
     }
 
-    private LiveStore addStore(String name, OnDemandProbing sleep, String... metrics) {
+    private LiveStore addStore(String name, Duration wakeLimit, String... metrics) {
         List<MetricSpec> specs = new ArrayList<>();
         for (String metric : metrics) {
             boolean isLag = !metric.equals("threads");
@@ -69,7 +62,8 @@ public final class TestStores {
                     isLag ? MetricUnitKind.SECONDS : MetricUnitKind.NUMBER,
                     false));
         }
-        LiveStore live = new LiveStore(new StoreSpec(new StoreKey("mysql", name), specs, HostIgnoreRules.NONE), sleep);
+        LiveStore live =
+                new LiveStore(new StoreSpec(new StoreKey("mysql", name), specs, HostIgnoreRules.NONE), wakeLimit);
         liveStores.add(live);
         return live;
     }

@@ -491,7 +491,7 @@ class BacklogMonitorTest {
         advanceSeconds(15);
         assertThat(primary.countRequests("bytes")).isEqualTo(2);
         assertThat(freno.live.lacksByteCounts()).isTrue();
-        assertThat(freno.live.onDemandProbing().hasClientRequestedLoad(freno.now))
+        assertThat(freno.live.demand().isPaced(freno.now))
                 .as("probes for the lag's trend")
                 .isTrue();
         assertThat(check()).isEqualTo(CheckReason.OK);
@@ -575,10 +575,8 @@ class BacklogMonitorTest {
         }
 
         advanceSeconds(9);
-        assertThat(freno.live.onDemandProbing().hasClientRequestedLoad(freno.now))
-                .isTrue();
+        assertThat(freno.live.demand().isPaced(freno.now)).isTrue();
         advanceSeconds(2);
-        assertThat(freno.live.onDemandProbing().hasClientRequestedLoad(freno.now))
-                .isFalse();
+        assertThat(freno.live.demand().isPaced(freno.now)).isFalse();
     }
 }

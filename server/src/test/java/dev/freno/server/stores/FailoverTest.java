@@ -465,7 +465,7 @@ class FailoverTest extends ThreeServerFixture {
                 .addUnlistedServer(primary)
                 .addUnlistedServer(new ScriptedServer(7))
                 .advanceTime(MOMENT);
-        store.store.setHostDiscoveryFailing(true);
+        store.setHostDiscoveryFailing(true);
         one.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.servers.put(one.address, foreign);
         store.advanceTime(Duration.ofSeconds(20));
@@ -473,7 +473,7 @@ class FailoverTest extends ThreeServerFixture {
         assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail()).contains("another database");
         assertThat(foreign.countRequests("connect")).isLessThan(10);
 
-        store.store.setHostDiscoveryFailing(false);
+        store.setHostDiscoveryFailing(false);
         store.advanceTime(MOMENT);
         assertThat(store.allowsWrites()).as("it belongs to the store").isTrue();
     }
@@ -489,7 +489,7 @@ class FailoverTest extends ThreeServerFixture {
                     .addUnlistedServer(primary)
                     .addUnlistedServer(new ScriptedServer(7))
                     .advanceTime(MOMENT);
-            store.store.setHostDiscoveryFailing(true);
+            store.setHostDiscoveryFailing(true);
             one.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
             store.servers.put(one.address, foreign);
             store.advanceTime(known);
@@ -497,6 +497,7 @@ class FailoverTest extends ThreeServerFixture {
             SteppedStore before = store;
             store = setup.buildStore();
             store.store.prepareToReplace(before.store);
+            store.setHostDiscoveryFailing(true);
             before.close();
             store.listHosts(foreign, two)
                     .addUnlistedServer(primary)
@@ -504,7 +505,7 @@ class FailoverTest extends ThreeServerFixture {
                     .advanceTime(Duration.ofSeconds(20));
             assertThat(((MetricAggregate.Failed) lagAggregate()).failure().detail())
                     .contains("another database");
-            store.store.setHostDiscoveryFailing(false);
+            store.setHostDiscoveryFailing(false);
             store.advanceTime(MOMENT);
             assertThat(store.allowsWrites()).isTrue();
             one.breaks = null;
@@ -517,7 +518,7 @@ class FailoverTest extends ThreeServerFixture {
         ScriptedServer rebuilt = new ScriptedServer(2).replicatingFrom(primary);
         rebuilt.id = "rebuilt";
         store.listHosts(one, two).addUnlistedServer(primary).advanceTime(MOMENT);
-        store.store.setHostDiscoveryFailing(true);
+        store.setHostDiscoveryFailing(true);
         one.breaks = ScriptedServer.failure(ProbeFailureKind.CONNECT, ReconnectPolicy.SOON);
         store.servers.put(one.address, rebuilt);
         store.advanceTime(Duration.ofSeconds(5));
@@ -619,7 +620,7 @@ class FailoverTest extends ThreeServerFixture {
         store.listHosts(two);
         pointServiceAddressTo(primary);
         store.advanceTime(Duration.ofSeconds(3));
-        store.store.setHostDiscoveryFailing(true);
+        store.setHostDiscoveryFailing(true);
         one.replicatingFrom();
         pointServiceAddressTo(one);
         store.advanceTime(Duration.ofSeconds(5));

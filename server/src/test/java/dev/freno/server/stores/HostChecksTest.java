@@ -55,6 +55,19 @@ class HostChecksTest {
         changes += checks.recordResult(host, status, failure) ? 1 : 0;
     }
 
+    @Test
+    void roundWaitsOnlyForTheChecksThatWereDueAtItsStart() {
+        checks.setHosts(List.of(ONE, IGNORED));
+        long roundStart = advanceToNextCheck(0) * MILLI;
+        assertThat(checks.hasOverdueChecks(roundStart)).isTrue();
+        answer(404);
+        assertThat(checks.hasOverdueChecks(roundStart)).isFalse();
+
+        long laterStart = advanceToNextCheck(1) * MILLI;
+        assertThat(checks.hasOverdueChecks(roundStart)).isFalse();
+        assertThat(checks.hasOverdueChecks(laterStart)).isTrue();
+    }
+
     private void answer(int status) {
         questions.getLast().answer().complete(status);
     }

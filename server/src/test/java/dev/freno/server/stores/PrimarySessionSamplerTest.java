@@ -461,7 +461,7 @@ class PrimarySessionSamplerTest {
     }
 
     @Test
-    void followerCountsOnceASecondUntilTheStoreIsDormant() {
+    void followerCountsOnceASecondAndADormantStoreOnceInEachRound() {
         setup.sleeps = true;
         startAsFollower(3);
         assertThat(countsInOneSecond()).isEqualTo(1);
@@ -469,7 +469,21 @@ class PrimarySessionSamplerTest {
         advance(65_000);
         primary.sessionCounts = 0;
         advance(30_000);
-        assertThat(primary.sessionCounts).isZero();
+        assertThat(primary.sessionCounts).isEqualTo(3);
+    }
+
+    /** Regression: with 4,000 idle connections, a store that no client checked read 0.8 MB of process list a second. */
+    @Test
+    void longProcessListIsReadRarelyUntilAClientChecksTheStore() {
+        start();
+        primary.sessions = new ProbeResult.ActiveSessions(0, false, 4_000);
+        advance(65_000);
+        primary.sessionCounts = 0;
+        advance(120_000);
+        assertThat(primary.sessionCounts).isEqualTo(3);
+
+        setSessions(primary, CAPACITY);
+        assertThat(check()).isEqualTo(CheckReason.THRESHOLD_AHEAD);
     }
 
     /** Starts a node that has never been the leader of a store without a capacity. */

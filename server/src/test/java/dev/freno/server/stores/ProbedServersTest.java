@@ -19,7 +19,7 @@ import dev.freno.core.store.MetricUnitKind;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
-import dev.freno.server.stores.check.IdleStoreSettings;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
 import dev.freno.server.topology.ServerStatus.Timeline;
 import java.time.Duration;
 import java.util.List;
@@ -177,7 +177,7 @@ class ProbedServersTest extends ThreeServerFixture {
         setup.threshold = 30;
         restart();
         CompletableFuture<Void> read =
-                store.store.awaitFirstReadings(RunningStores.firstReadingsTimeout(store.store.config()));
+                store.store.awaitFirstReadings(StoreSchedule.readingsTimeout(store.store.config()));
         long[] written = {20_000};
         store.world = () -> {
             setPrimaryPosition(++written[0]);
@@ -191,7 +191,7 @@ class ProbedServersTest extends ThreeServerFixture {
 
         setup.threshold = 1e300;
         restart();
-        assertThat(RunningStores.firstReadingsTimeout(store.store.config())).isEqualTo(Duration.ofMinutes(5));
+        assertThat(StoreSchedule.readingsTimeout(store.store.config())).isEqualTo(Duration.ofMinutes(5));
     }
 
     /** Regression: the replication status was read once a second, regardless of the configured interval. */
@@ -260,7 +260,6 @@ class ProbedServersTest extends ThreeServerFixture {
     private CheckReason lastKnown() {
         return store.store
                 .report(new DiscoveryStatus("static list", 2, 0L, null, null))
-                .withLastKnownValues(store.currentMoment())
                 .verdict(store.currentMoment())
                 .reason();
     }

@@ -16,9 +16,9 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.OnDemandProbing;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
+import dev.freno.server.stores.schedule.DemandLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,15 +33,15 @@ class RequiredStoresTest {
     private static final long SECOND = 1_000_000_000;
 
     private final ScriptedGroup group = new ScriptedGroup();
-    private final OnDemandProbing dormancy = new OnDemandProbing(Duration.ofSeconds(1), Duration.ofSeconds(30), SECOND);
-    private final LiveStore orders = store("orders", new OnDemandProbing(), "middle");
-    private final LiveStore middle = store("middle", new OnDemandProbing(), "primary");
-    private final LiveStore primary = store("primary", dormancy);
+
+    private final LiveStore orders = store("orders", "middle");
+    private final LiveStore middle = store("middle", "primary");
+    private final LiveStore primary = store("primary");
     private final StoreRegistry stores = new StoreRegistry(Set.of("mysql"), List.of(orders, middle, primary));
     private Moment now = new Moment(SECOND, 0);
     private final Checker checker = new Checker(stores, group, () -> now, () -> 0);
 
-    private static LiveStore store(String name, OnDemandProbing dormancy, String... required) {
+    private static LiveStore store(String name, String... required) {
         StoreSpec.CheckPolicy policy = new StoreSpec.CheckPolicy(
                 Stream.of(required).map(other -> new StoreKey("mysql", other)).toList(), null, false);
         return new LiveStore(
@@ -51,7 +51,7 @@ class RequiredStoresTest {
                         HostIgnoreRules.NONE,
                         0,
                         policy),
-                dormancy);
+                Duration.ofSeconds(30));
     }
 
     private void read(LiveStore store, double value) {
@@ -75,14 +75,13 @@ class RequiredStoresTest {
     void explainUsesTheLastValuesOfADormantRequiredStore() {
         group.leading = true;
         readAll();
+        assertThat(primary.becomeDormant(now)).isTrue();
         now = new Moment(200 * SECOND, 0);
         read(orders, 1);
         read(middle, 1);
-        assertThat(dormancy.becomeDormantIfIdle(now.nanos())).isTrue();
         assertThat(checker.check(checkRequest("orders")).reason()).isEqualTo(CheckReason.STALE);
 
         StoreState lastKnown = primary.report(new DiscoveryStatus("static list", 1, 0L, null, null))
-                .withLastKnownValues(now)
                 .state();
         assertThat(checker.explain(checkRequest("orders"), orders.state(), Map.of(primary.key(), lastKnown), now)
                         .verdict()
@@ -96,11 +95,9 @@ class RequiredStoresTest {
         readAll();
         now = new Moment(10 * SECOND, 0);
         assertThat(checker.needsNewReadings(checkRequest("orders"))).as("awake").isFalse();
-        assertThat(dormancy.becomeDormantIfIdle(now.nanos()))
-                .as("asked about just now")
-                .isFalse();
+        assertThat(primary.demand().level(SECOND, now.nanos())).isEqualTo(DemandLevel.ASKED);
         now = new Moment(20 * SECOND, 0);
-        assertThat(dormancy.becomeDormantIfIdle(now.nanos())).isTrue();
+        assertThat(primary.becomeDormant(now)).isTrue();
 
         assertThat(checker.needsNewReadings(checkRequest("orders"))).isTrue();
         CompletableFuture<Void> renewed =

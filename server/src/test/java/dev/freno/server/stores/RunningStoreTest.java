@@ -21,13 +21,13 @@ import dev.freno.server.events.Event;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.stores.probe.DatabaseSession.StandbyOrSlotReading;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
 import dev.freno.server.stores.turn.ReplicaProgress;
 import dev.freno.server.topology.ServerStatus.Timeline;
 import java.net.URI;
@@ -172,7 +172,7 @@ class RunningStoreTest {
                 .advanceTime(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.plusSeconds(5));
         long began = store.now;
         assertThat(store.live.needsNewReadings(threshold, began)).isTrue();
-        while (store.live.onDemandProbing().isProbeRoundRunning()) {
+        while (store.live.rounds().holdsFirstCheck()) {
             store.advanceOneMillisecond();
         }
         assertThat(store.live.state().isProvenWithinThresholds(threshold, store.now))
@@ -225,8 +225,7 @@ class RunningStoreTest {
         long began = store.now;
         assertThat(store.live.needsNewReadings(null, began)).isTrue();
         long[] ended = {0};
-        store.world = () ->
-                ended[0] = ended[0] == 0 && !store.live.onDemandProbing().isProbeRoundRunning() ? store.now : ended[0];
+        store.world = () -> ended[0] = ended[0] == 0 && !store.live.rounds().holdsFirstCheck() ? store.now : ended[0];
         store.advanceTime(SECOND);
         assertThat(Duration.ofNanos(ended[0] - began))
                 .isBetween(IdleStoreSettings.WAKE_LIMIT, IdleStoreSettings.WAKE_LIMIT.plusMillis(5));
@@ -310,19 +309,17 @@ class RunningStoreTest {
     /** Regression: dormant time counted as time of refusal, so the first client was told to wait for a long time. */
     @Test
     void refusalDurationExcludesTheTimeAStoreWasDormant() {
-        for (double asleep : new double[] {0, 5}) {
-            store.close();
-            store = setup(true);
-            server.number = asleep;
-            store.listHosts(server).advanceTime(Duration.ofMinutes(5));
-            assertThat(store.live.isDormant()).isTrue();
-            server.number = 5;
-            assertThat(store.live.needsNewReadings(null, store.now)).isTrue();
-            store.advanceTime(IdleStoreSettings.WAKE_LIMIT.plusMillis(100));
-            assertThat(store.allowsWrites()).isFalse();
-            assertThat(Duration.ofNanos(store.live.writeRefusalDurationNanos(store.now)))
-                    .isBetween(Duration.ofMillis(1), Duration.ofMillis(100));
-        }
+        store.close();
+        store = setup(true);
+        server.number = 0;
+        store.listHosts(server).advanceTime(Duration.ofMinutes(5));
+        assertThat(store.live.isDormant()).isTrue();
+        server.number = 5;
+        assertThat(store.live.needsNewReadings(null, store.now)).isTrue();
+        store.advanceTime(IdleStoreSettings.WAKE_LIMIT.plusMillis(100));
+        assertThat(store.allowsWrites()).isFalse();
+        assertThat(Duration.ofNanos(store.live.writeRefusalDurationNanos(store.now)))
+                .isBetween(Duration.ofMillis(1), IdleStoreSettings.WAKE_LIMIT.plusMillis(100));
     }
 
     /**

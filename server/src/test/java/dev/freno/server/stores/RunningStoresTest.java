@@ -24,13 +24,14 @@ import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.sources.HostDiscoveryFactory;
 import dev.freno.server.sources.HostInventory;
 import dev.freno.server.stores.check.Checker;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.probe.DatabaseSession;
 import dev.freno.server.stores.probe.ProbeObserver;
 import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreListener;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
+import dev.freno.server.stores.schedule.ProbeBudget;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,12 +77,12 @@ class RunningStoresTest {
     private final Checker checker = new Checker(stores, new ScriptedGroup(), MOMENTS, () -> 0);
     private final RunningStores running = new RunningStores(new RunningStores.StoreDependencies(
             stores,
-            IdleStoreSettings.DEFAULT,
             inventory,
             sources::create,
             group,
-            new RunningStore.SharedServices(
+            new StoreServices(
                     threads,
+                    new ProbeBudget(IdleStoreSettings.DEFAULT),
                     ProbeObserver.NONE,
                     new RecordingObserver(),
                     fetcher,

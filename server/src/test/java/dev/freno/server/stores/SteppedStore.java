@@ -21,15 +21,15 @@ import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.HttpFetcher;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import dev.freno.server.stores.check.LiveStore;
-import dev.freno.server.stores.check.OnDemandProbing;
 import dev.freno.server.stores.probe.ProbeLoop;
 import dev.freno.server.stores.probe.ProbeObserver;
 import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.probe.SharedByteCounts;
 import dev.freno.server.stores.report.StoreListener;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
+import dev.freno.server.stores.schedule.ProbeBudget;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -57,11 +57,15 @@ final class SteppedStore implements AutoCloseable {
     final List<Event> events = new ArrayList<>();
     final LiveStore live;
     final RunningStore store;
+    final ProbeBudget budget;
     /** Never used, because these stores have no HTTP checks. */
     private static final HttpFetcher FETCHER = new HttpFetcher(Vertx.vertx());
 
     /** Called in each millisecond, before freno does anything. */
     Runnable world = () -> {};
+
+    /** Whether the budget allows the rounds of a dormant store. */
+    boolean startsRounds = true;
 
     private final StoreConfig config;
     private final SharedByteCounts sharedCounts;
@@ -164,6 +168,9 @@ final class SteppedStore implements AutoCloseable {
         /** Whether the store becomes dormant while no client checks it. */
         boolean sleeps;
 
+        /** On a large node, a store starts dormant. */
+        int storesOfNode = 1;
+
         /** Metrics beside the lag. */
         List<MetricSpec> others = List.of();
         /** The external metrics, which are the last of {@link #others}. The test supplies their values. */
@@ -205,16 +212,15 @@ final class SteppedStore implements AutoCloseable {
                 null,
                 setup.signals,
                 List.of());
-        this.live = new LiveStore(
-                spec,
-                setup.sleeps
-                        ? new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, IdleStoreSettings.WAKE_LIMIT, now)
-                        : new OnDemandProbing());
+        this.live = new LiveStore(spec);
+        this.budget = new ProbeBudget(IdleStoreSettings.DEFAULT);
+        budget.setStoreCount(setup.storesOfNode);
         this.store = new RunningStore(
                 config,
                 live,
-                new RunningStore.SharedServices(
+                new StoreServices(
                         threads,
+                        budget,
                         ProbeObserver.NONE,
                         new RecordingObserver(),
                         FETCHER,
@@ -278,6 +284,21 @@ final class SteppedStore implements AutoCloseable {
                 }
             }
         }
+        if (store.isBusy() || store.hasTimers()) {
+            store.runTimers(currentMoment());
+        }
+        if (startsRounds && store.isRoundDue(now)) {
+            store.startRound();
+        }
+    }
+
+    void setHostDiscoveryFailing(boolean isFailing) {
+        store.setHostDiscovery(new StoreDiscovery() {
+            @Override
+            public boolean isFailing() {
+                return isFailing;
+            }
+        });
         store.runTimers(currentMoment());
     }
 

@@ -12,6 +12,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.stores.check.LiveStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +42,7 @@ class ThresholdProofTest {
 
     @BeforeEach
     void read() {
-        store.onDemandProbing().setProbeAllHostsCallback(alarms::incrementAndGet);
+        store.rounds().setProbeAllCallback(alarms::incrementAndGet);
         store.updateHostStatuses((metric, host) -> HostStatus.COUNTED, at(0));
         store.setHosts(List.of(ONE, TWO), at(0));
         read(ONE, 0);
@@ -66,7 +67,7 @@ class ThresholdProofTest {
         assertThat(needsNewReadings(0.2, 400)).isTrue();
         assertThat(needsNewReadings(0.2, 401)).isTrue();
         assertThat(alarms).hasValue(1);
-        var renewed = store.onDemandProbing().awaitNewReadings().toCompletableFuture();
+        var renewed = store.rounds().awaitNewReadings().toCompletableFuture();
         read(ONE, 402);
         assertThat(renewed).isNotDone();
         read(TWO, 402);
@@ -78,7 +79,7 @@ class ThresholdProofTest {
     @Test
     void checksStopWaitingAfterOneTimeoutOfUnresponsiveHosts() throws Exception {
         assertThat(needsNewReadings(0.2, 400)).isTrue();
-        store.onDemandProbing().awaitNewReadings().toCompletableFuture().get();
+        store.rounds().awaitNewReadings().toCompletableFuture().get();
         assertThat(needsNewReadings(0.2, 450)).isFalse();
         assertThat(alarms).hasValue(1);
     }
@@ -108,11 +109,11 @@ class ThresholdProofTest {
     @Test
     void newLeaderWaitsForReadingsOnlyIfItsOldOnesAreTooOld() {
         assertThat(store.needsNewReadings(null, 1_100 * MILLI)).isFalse();
-        store.onDemandProbing().onBecameLeader(500 * MILLI);
+        store.rounds().onBecameLeader(Duration.ofSeconds(1), 500 * MILLI);
         assertThat(store.needsNewReadings(null, 501 * MILLI)).isFalse();
-        store.onDemandProbing().onBecameLeader(1_100 * MILLI);
+        store.rounds().onBecameLeader(Duration.ofSeconds(1), 1_100 * MILLI);
         assertThat(store.needsNewReadings(null, 1_101 * MILLI)).isTrue();
-        var renewed = store.onDemandProbing().awaitNewReadings().toCompletableFuture();
+        var renewed = store.rounds().awaitNewReadings().toCompletableFuture();
         read(ONE, 1_102);
         read(TWO, 1_103);
         assertThat(renewed).isCompleted();
@@ -123,14 +124,14 @@ class ThresholdProofTest {
     @Test
     void newLeaderWaitsForFreshReadingsInsteadOfRefusingByOldOnes() {
         store.recordReading(ONE, 0, new MetricReading.Value(5, 100 * MILLI), at(100));
-        store.onDemandProbing().onBecameLeader(200 * MILLI);
+        store.rounds().onBecameLeader(Duration.ofSeconds(1), 200 * MILLI);
         assertThat(store.needsNewReadings(null, 201 * MILLI)).isTrue();
         read(ONE, 202);
         read(TWO, 202);
         assertThat(store.needsNewReadings(null, 203 * MILLI)).isFalse();
 
         store.reaggregateIfReadingsExpired(at(9_000));
-        store.onDemandProbing().onBecameLeader(9_000 * MILLI);
+        store.rounds().onBecameLeader(Duration.ofSeconds(1), 9_000 * MILLI);
         assertThat(store.needsNewReadings(null, 9_001 * MILLI)).as("stale").isTrue();
         assertThat(needsNewReadings(0.5, 9_001)).as("a read check").isTrue();
     }
@@ -144,13 +145,13 @@ class ThresholdProofTest {
         store = storeOf(MetricUnitKind.NUMBER);
         read();
         assertThat(store.needsNewReadings(null, 500 * MILLI)).isFalse();
-        store.onDemandProbing().onBecameFollower();
+        store.rounds().onBecameFollower();
         assertThat(store.needsNewReadings(null, 500 * MILLI)).isTrue();
         assertThat(needsNewReadings(0.5, 500)).isTrue();
-        var early = store.onDemandProbing().awaitNewReadings().toCompletableFuture();
+        var early = store.rounds().awaitNewReadings().toCompletableFuture();
         read(ONE, 501);
         read(TWO, 501);
-        store.onDemandProbing().onBecameLeader(502 * MILLI);
+        store.rounds().onBecameLeader(Duration.ofSeconds(1), 502 * MILLI);
         assertThat(store.needsNewReadings(null, 503 * MILLI)).isTrue();
         assertThat(early).isNotDone();
         read(ONE, 504);
@@ -161,21 +162,21 @@ class ThresholdProofTest {
 
     @Test
     void clientRequestForLoadExpiresAfterTenSeconds() {
-        assertThat(store.onDemandProbing().hasClientRequestedLoad(0)).isFalse();
-        store.onDemandProbing().recordClientRequestForLoad(SECOND);
-        assertThat(store.onDemandProbing().hasClientRequestedLoad(10 * SECOND)).isTrue();
-        assertThat(store.onDemandProbing().hasClientRequestedLoad(11 * SECOND)).isFalse();
+        assertThat(store.demand().isPaced(0)).isFalse();
+        store.demand().recordRequestForLoad(SECOND);
+        assertThat(store.demand().isPaced(10 * SECOND)).isTrue();
+        assertThat(store.demand().isPaced(11 * SECOND)).isFalse();
     }
 
     @Test
     void lowestRequestedThresholdExpiresAfterAMinute() {
         needsNewReadings(0.4, 0);
         needsNewReadings(0.7, 10);
-        assertThat(store.onDemandProbing().lowestThreshold(59 * SECOND)).isEqualTo(0.4);
+        assertThat(store.demand().lowestThreshold(59 * SECOND)).isEqualTo(0.4);
         needsNewReadings(0.4, 50_000);
-        assertThat(store.onDemandProbing().lowestThreshold(100 * SECOND)).isEqualTo(0.4);
-        assertThat(store.onDemandProbing().lowestThreshold(111 * SECOND)).isInfinite();
+        assertThat(store.demand().lowestThreshold(100 * SECOND)).isEqualTo(0.4);
+        assertThat(store.demand().lowestThreshold(111 * SECOND)).isInfinite();
         needsNewReadings(0.7, 111_000);
-        assertThat(store.onDemandProbing().lowestThreshold(112 * SECOND)).isEqualTo(0.7);
+        assertThat(store.demand().lowestThreshold(112 * SECOND)).isEqualTo(0.7);
     }
 }

@@ -83,7 +83,8 @@ public final class StoreJsonRenderer {
             Moment now) {
         StoreState state = report.state();
         boolean dormant = report.dormant();
-        CheckVerdict.MetricsVerdict verdict = report.withLastKnownValues(now).verdict(now);
+        Moment probedAt = report.dormancy() == null ? null : report.dormancy().probedAt();
+        CheckVerdict.MetricsVerdict verdict = report.verdict(now);
         CheckVerdict.RequiredStoreVerdict blocker = verdict.blockingRequiredStore();
         MetricCheckResult relevant = VerdictFormatter.mostRelevantMetricResult(verdict);
         // The count of sessions has no hosts to show, so the lag's hosts and threshold are shown in its place.
@@ -169,6 +170,7 @@ public final class StoreJsonRenderer {
                 roundForChangeDetection(value, decisive.threshold()),
                 since,
                 dormant,
+                probedAt,
                 failure,
                 hint,
                 activity.backlog(),
@@ -208,7 +210,7 @@ public final class StoreJsonRenderer {
                             : VerdictFormatter.message(verdict),
                     since,
                     dormant,
-                    null,
+                    probedAt == null ? null : probedAt.epochMillis(),
                     worst,
                     value,
                     value == null ? null : decisive.roundedLoadRatio(),

@@ -30,6 +30,7 @@ import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.WaitingCheckCounts;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.schedule.ProbeDelay;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -111,6 +112,7 @@ final class WebPageSnapshotBuilder {
 
     private @Nullable String reportedLeader;
     private @Nullable Long reportedLeaderSince;
+    private @Nullable Long reportedProbeDelayMillis;
     private long leaderResponseNanos;
 
     WebPageSnapshotBuilder(NodeComponents node, EventBus events) {
@@ -228,7 +230,7 @@ final class WebPageSnapshotBuilder {
                     .anyMatch(answer -> answer instanceof PeerQueryClient.PeerReply.Failed silence && silence.leads());
             addLocalState(List.of(), refuses || node.group().isLeader());
         } else {
-            addNodeAndLeaderStatus(reportedLeader, reportedLeaderSince, null);
+            addNodeAndLeaderStatus(reportedLeader, reportedLeaderSince, null, reportedProbeDelayMillis);
             events.recentEvents().stream()
                     .filter(entry -> LOCAL_TOPICS.contains(entry.topic()))
                     .forEach(snapshot::addEvent);
@@ -273,7 +275,10 @@ final class WebPageSnapshotBuilder {
      */
     private void addLocalState(List<PeerQueryClient.PeerReply> others, boolean hasLeader) {
         leaderIds.clear();
-        addNodeAndLeaderStatus(hasLeader ? leader : null, hasLeader ? leaderSince : null, noLeaderSince);
+        ProbeDelay delay = node.stores().probeDelay();
+        Long delayMillis =
+                delay.isLasting() ? Duration.ofNanos(delay.typicalNanos()).toMillis() : null;
+        addNodeAndLeaderStatus(hasLeader ? leader : null, hasLeader ? leaderSince : null, noLeaderSince, delayMillis);
         addGroupMembers(others);
         Map<StoreKey, List<AppAtWork>> appsAtWork = node.counters().waitMeter().listAppsAtWork();
         addStores(appsAtWork);
@@ -287,7 +292,11 @@ final class WebPageSnapshotBuilder {
      *
      * @param name the leader's name, or null if no leader is known
      */
-    private void addNodeAndLeaderStatus(@Nullable String name, @Nullable Long since, @Nullable Long leaderlessSince) {
+    private void addNodeAndLeaderStatus(
+            @Nullable String name,
+            @Nullable Long since,
+            @Nullable Long leaderlessSince,
+            @Nullable Long probeDelayMillis) {
         JsonWriter head = JsonWriter.startObject(new NodeSummary(
                 node.group().status().serviceId(),
                 name,
@@ -300,7 +309,7 @@ final class WebPageSnapshotBuilder {
                                 .level()),
                 node.group().status().forced(),
                 node.warnings().get(),
-                null,
+                probeDelayMillis,
                 ConfigReloadStatus.of(node.configuration().get())));
         snapshot.putJsonFragment("Node", head.text(), () -> head);
     }
@@ -362,7 +371,10 @@ final class WebPageSnapshotBuilder {
             boolean isIdle = live.isDormant()
                     && appsAtWork.getOrDefault(store, List.of()).isEmpty();
             if (!dormantRenderings.isDue(
-                    live.state(), isIdle, all.size(), node.moments().now().nanos())) {
+                    live.reportedState(),
+                    isIdle,
+                    all.size(),
+                    node.moments().now().nanos())) {
                 names.add(store.toString());
                 continue;
             }
@@ -490,6 +502,7 @@ final class WebPageSnapshotBuilder {
                 return;
             }
             reportedLeader = sender.leader();
+            reportedProbeDelayMillis = sender.probeDelayMillis();
             reportedLeaderSince = Objects.requireNonNullElse(sender.leaderSinceMillis(), 0L);
         }
         if (response.hasField("Nodes")) {

@@ -6,14 +6,10 @@ import dev.freno.server.config.NodeConfig;
 import dev.freno.server.features.FeatureContext;
 import dev.freno.server.features.FeatureFactory;
 import dev.freno.server.features.NodeFeature;
-import dev.freno.server.stores.check.IdleStoreSettings;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The feature that publishes the value of each store to memcached. */
 public final class MemcachedFeatureFactory implements FeatureFactory {
-    private static final Logger LOG = LoggerFactory.getLogger(MemcachedFeatureFactory.class);
 
     @Override
     public Map<String, String> keyDescriptions() {
@@ -40,13 +36,15 @@ public final class MemcachedFeatureFactory implements FeatureFactory {
     }
 
     @Override
+    public boolean publishesHealthOfStores(NodeConfig config) {
+        return !config.featureSettings(MemcacheSettings.class).servers().isEmpty();
+    }
+
+    @Override
     public NodeFeature createFeature(FeatureContext node) {
         NodeConfig config = node.parts().config();
         MemcacheSettings settings = config.featureSettings(MemcacheSettings.class);
-        if (!settings.servers().isEmpty() && config.stores().stream().anyMatch(IdleStoreSettings::canBecomeDormant)) {
-            LOG.warn("DormantProbeMillis: reading from memcached does not wake a dormant store, so"
-                    + " clients find no fresh value there unless another client checks the store");
-        }
+
         return new MemcachePublisher(
                 settings,
                 node.parts().stores(),

@@ -38,8 +38,7 @@ final class MetricCatalog {
             freno_primary_overloaded | store | | 1 from the 30th second of an overload of the primary until its end, if a \
             job has asked during the overload or up to 30 seconds before; otherwise 0.
             freno_store_primary_failing | store | | 1 while the store refuses writes, and freno cannot probe its \
-            primary or count the sessions for a capacity, even if checks report a lag; otherwise 0. Absent \
-            while the store is dormant.
+            primary or count the sessions for a capacity, even if checks report a lag; otherwise 0.
             freno_app_wait_seconds_total | app, store, cause | | Time that the app's average worker has waited, by \
             cause, such as LAG, THROTTLE, PAUSE, TURN_REPLICA or NO_LEADER. Several nodes can count the same time, \
             so combine nodes with max. At most %d series.
@@ -53,7 +52,10 @@ final class MetricCatalog {
             that it lacks. Absent while the backlog is not measured.
             freno_store_backlog_bytes | store, metric | | The size of the store's backlog.
             freno_store_refuses | store, reason | | One series for each store: 1 with the reason while the store \
-            refuses writes, otherwise 0 with the reason OK. Absent while the store is dormant.
+            refuses writes, otherwise 0 with the reason OK. For a dormant store, the verdict of its last \
+            round of probes; absent before its first round.
+            freno_store_round_age_seconds | store | | Time since the last round of probes of a dormant store, whose \
+            other series show the result of that round. Absent for other stores.
             freno_host_value | store, metric, host | | The latest value of each host, including hosts that are left \
             out; NaN if there is no fresh value. At most %d series.
             freno_host_usual_delay_seconds | store, host | | The part of a replica's lag that fewer writes would not \
@@ -69,6 +71,8 @@ final class MetricCatalog {
             freno_check_latency_seconds | le | | Time from a check's arrival to its answer, sampled from one in 64 \
             checks without `wait`. Includes forwarding to the leader and waking a dormant store.
             freno_probes_total | | probes.total | Completed probes, whether they succeeded or failed.
+            freno_probe_delay_seconds | | | Time for which the node's probes wait for a CPU: the median of the last five \
+            seconds. From about 0.1, healthy stores can refuse writes.
             freno_probe_latency_seconds | quantile | | Time from query to result, for the successful probes of the \
             last five minutes.
             freno_probe_failures_total | kind | probes.error | Probes that returned no usable number.
@@ -95,7 +99,7 @@ final class MetricCatalog {
             freno_exemptions | | exemptions | Exemptions in force: apps that may write although a store is behind.
             freno_exemption_end_timestamp_seconds | app, store_name | | When the exemption ends, in Unix time.
             freno_skipped_hosts | | skipped-hosts | Hosts skipped by operators.
-            freno_stores_dormant | | stores.dormant | Stores whose hosts are probed every `DormantProbeMillis`, \
+            freno_stores_dormant | | stores.dormant | Stores whose hosts are probed only in rounds, \
             because no client checks these stores. Only the leader's value is meaningful.
             freno_group_leading | | consensus.is_leader | 1 while this node may answer checks as the leader of its \
             group, otherwise 0.

@@ -10,6 +10,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.counters.MetricWriter;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import dev.freno.server.stores.check.LastRound;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.StoreRegistry;
 import dev.freno.server.stores.report.StoreReport;
@@ -46,6 +47,7 @@ final class StoreMetricsCollector {
         for (LiveStore store : stores.allStores()) {
             CheckVerdict.MetricsVerdict verdict = stores.evaluateStore(store, now);
             addStoreMetrics(metrics, store, verdict);
+            addVerdict(metrics, store, verdict, now);
             replicasLeft = addReplicaEstimates(metrics, store, replicasLeft);
             StoreReport report = reports.apply(store.key());
             if (report != null) {
@@ -57,6 +59,7 @@ final class StoreMetricsCollector {
         metrics.addSample(
                 "freno_stores_dormant",
                 stores.allStores().stream().filter(LiveStore::isDormant).count());
+        metrics.addSample("freno_probe_delay_seconds", stores.probeDelay().typicalNanos() / NANOS_PER_SECOND);
     }
 
     private static void addStoreMetrics(MetricWriter metrics, LiveStore store, CheckVerdict.MetricsVerdict verdict) {
@@ -73,27 +76,35 @@ final class StoreMetricsCollector {
                 metrics.addSample("freno_store_backlog_bytes", backlog.bytes(), name, finding.metric());
             }
         }
-        // Omit freno_store_refuses for a dormant store, which is rarely probed because no client checks it. Its stale
-        // values do not mean that it refuses writes: the next check would wait for a fresh probe.
-        if (!store.isDormant()) {
-            metrics.addSample(
-                    "freno_store_refuses",
-                    verdict.isAllowed() ? 0 : 1,
-                    name,
-                    verdict.reason().name());
+    }
+
+    /** A dormant store that has not had its first round has no verdict: its first check would wait for one. */
+    private static void addVerdict(
+            MetricWriter metrics, LiveStore store, CheckVerdict.MetricsVerdict verdict, Moment now) {
+        String name = store.key().toString();
+        LastRound lastRound = store.lastRound();
+        if (lastRound != null) {
+            if (lastRound.end() == null) {
+                return;
+            }
+            long ageNanos = Math.max(0, now.nanos() - lastRound.end().nanos());
+            metrics.addSample("freno_store_round_age_seconds", ageNanos / NANOS_PER_SECOND, name);
         }
+        metrics.addSample(
+                "freno_store_refuses",
+                verdict.isAllowed() ? 0 : 1,
+                name,
+                verdict.reason().name());
     }
 
     /** Checks can report a dead primary as lag, so the reason in {@code freno_store_refuses} is not enough for an alert. */
     private static void addPrimaryFailure(
             MetricWriter metrics, StoreReport store, CheckVerdict.MetricsVerdict verdict) {
-        if (!store.dormant()) {
-            boolean isFailing = !verdict.isAllowed() && store.isPrimaryFailing(verdict.reason());
-            metrics.addSample(
-                    "freno_store_primary_failing",
-                    isFailing ? 1 : 0,
-                    store.state().spec().key().toString());
-        }
+        boolean isFailing = !verdict.isAllowed() && store.isPrimaryFailing(verdict.reason());
+        metrics.addSample(
+                "freno_store_primary_failing",
+                isFailing ? 1 : 0,
+                store.state().spec().key().toString());
     }
 
     /** Exports the estimates behind each replica's backlog, and returns how many more replicas fit within the limit. */
@@ -124,7 +135,7 @@ final class StoreMetricsCollector {
         int left = maxSeries;
         List<MetricSpec> specs = store.state().spec().metrics();
         for (int i = 0; i < specs.size(); i++) {
-            long oldest = now.nanos() - specs.get(i).freshnessNanos();
+            long oldest = store.readingsAsOf(now).nanos() - specs.get(i).freshnessNanos();
             for (HostReading host : store.hosts().get(i)) {
                 if (left > 0) {
                     left--;

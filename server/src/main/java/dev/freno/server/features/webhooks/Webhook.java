@@ -217,7 +217,7 @@ final class Webhook implements AutoCloseable {
 
     /**
      * Prevents notifications about failures that may have ended without a recovery event: a failing host or metric may
-     * have been removed, and a store that is rarely probed because no client checks it may have recovered unnoticed.
+     * have been removed.
      */
     private void discardObsoleteFailures(Moment now) {
         Map<StoreKey, StoreReport> reports = new HashMap<>();
@@ -229,11 +229,8 @@ final class Webhook implements AutoCloseable {
                 // there is no store report that could show a recovery.
                 return;
             }
-            boolean isGone = failure.event instanceof Event.HostProbeFailed details && !isStillFailing(details, report);
-            if (isGone || (failure.event instanceof Event.StoreEvent && report.dormant())) {
+            if (failure.event instanceof Event.HostProbeFailed details && !isStillFailing(details, report)) {
                 failure.since = now;
-            }
-            if (isGone) {
                 // Forget the host's failure only after the queued events have been handled. If the host's recovery
                 // event is among them, the webhook must still be notified of the recovery.
                 worker.execute(() -> failures.remove(failureKey, failure));

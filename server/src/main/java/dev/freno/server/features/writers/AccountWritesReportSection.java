@@ -2,10 +2,10 @@ package dev.freno.server.features.writers;
 
 import dev.freno.server.events.EventText;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.stores.probe.WriterStatistics;
+import dev.freno.server.stores.probe.WriterStatistics.WriteVolumeUnit;
+import dev.freno.server.stores.probe.WriterStatistics.WritingAccount;
 import dev.freno.server.stores.report.StoreReportNote;
-import dev.freno.server.stores.report.WriterStatistics;
-import dev.freno.server.stores.report.WriterStatistics.WriteVolumeUnit;
-import dev.freno.server.stores.report.WriterStatistics.WritingAccount;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

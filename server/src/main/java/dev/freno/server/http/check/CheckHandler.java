@@ -188,6 +188,9 @@ public final class CheckHandler {
         }
         int status = VerdictFormatter.httpStatus(answer).code();
         return new HttpAnswer(
-                status, HttpAnswer.JSON, isHead ? null : VerdictFormatter.jsonBody(answer, check), headers);
+                status,
+                HttpAnswer.JSON,
+                isHead ? null : VerdictFormatter.jsonBody(answer, check, checker.explainByOwnDelay(check, verdict)),
+                headers);
     }
 }

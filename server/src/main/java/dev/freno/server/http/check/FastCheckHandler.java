@@ -162,7 +162,9 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         }
         Moment now = checker.now();
         CheckVerdict verdict = checker.check(check, now);
-        if (verdict instanceof CheckVerdict.NoLeader || verdict.isRefusedByGuess()) {
+        if (verdict instanceof CheckVerdict.NoLeader
+                || verdict.isRefusedByGuess()
+                || (!plain.isHead && checker.explainByOwnDelay(check, verdict) != null)) {
             return null;
         }
         // If a client repeats the same check, record its app and look up its counters only once a second. The lookup is

@@ -49,7 +49,8 @@ public final class InProcessCheckApi {
                             check, options, checker.newConstantRandomGenerator(), check.app(), untilNanos, end -> {})
                     .thenApply(answer -> new CheckReply(
                             VerdictFormatter.httpStatus(answer).code(),
-                            VerdictFormatter.jsonBody(answer, check).toString()))
+                            VerdictFormatter.jsonBody(answer, check, checker.explainByOwnDelay(check, answer.verdict()))
+                                    .toString()))
                     .toCompletableFuture();
         } catch (RequestRejectedException invalid) {
             return CompletableFuture.failedFuture(new IllegalArgumentException(invalid));

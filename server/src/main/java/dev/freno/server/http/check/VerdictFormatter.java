@@ -6,6 +6,7 @@ import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.MetricCheckResult;
 import dev.freno.core.reading.ProbeFailureKind;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Pause;
 import dev.freno.core.store.StoreKey;
@@ -125,11 +126,18 @@ public final class VerdictFormatter {
         return startBody(status, verdict, check).finish();
     }
 
-    /** Builds the JSON body of the response to a check that may have asked for a turn. */
-    static Buffer jsonBody(TurnAnswer answer, CheckRequest check) {
+    /**
+     * Builds the JSON body of the response to a check that may have asked for a turn.
+     *
+     * @param ownDelay why the node itself may have caused a refusal; null if it has not
+     */
+    static Buffer jsonBody(TurnAnswer answer, CheckRequest check, @Nullable ReadingExplanation ownDelay) {
         int status = httpStatus(answer).code();
         return switch (answer) {
-            case TurnAnswer.Plain(CheckVerdict verdict) -> jsonBody(status, verdict, check);
+            case TurnAnswer.Plain(CheckVerdict verdict) ->
+                startBody(status, verdict, check)
+                        .putIfNotNull("Detail", ownDelay)
+                        .finish();
             case TurnAnswer.Granted(CheckVerdict verdict, int reuseMillis) ->
                 startBody(status, verdict, check)
                         .put("TurnReuseMillis", reuseMillis)

@@ -154,7 +154,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
     }
 
     /**
-     * Returns a sentence that reports the store as dormant (not checked for a minute, so a check first waits for fresh
+     * Returns a sentence that reports the store as dormant (not checked recently, so a check first waits for fresh
      * values). Returns an empty string if the store is active, or if the verdict does not depend on its metrics.
      */
     private String describeIdleStore() {
@@ -227,7 +227,7 @@ record CheckExplainer(CheckExplanation explained, @Nullable StoreReport report, 
             steps.add(
                     new DecisionStep(
                             "dormant",
-                            "The store is dormant, because no client has asked about it for a minute: a check waits for new values."));
+                            "The store is dormant, because no client has checked it recently. These are the values of its last round of probes, and a check waits for new ones."));
         }
         steps.add(new DecisionStep("inventory", describeHostDiscovery(store.inventory())));
         if (!explained.evidence().shareDomainHealthy()) {

@@ -166,7 +166,7 @@ public final class NodeStatusRoutes {
         for (LiveStore store : node.stores().allStores()) {
             String name = store.key().toString();
             for (MetricCheckResult finding :
-                    Checker.evaluateStore(store.state(), now).findings()) {
+                    Checker.evaluateStore(store.reportedState(), now).findings()) {
                 String text = finding.reason().hasMeasuredValue()
                         ? new BigDecimal(finding.value())
                                 .setScale(decimals, RoundingMode.HALF_EVEN)

@@ -106,8 +106,7 @@ final class StoreRoutes {
         GroupStatus status = node.group().status();
         ForwardingProtocol.putLeadershipHeader(request, node.group().isLeader(), node.group());
         Moment now = node.moments().now();
-        StoreReport found = findStoreReport(check.storeType(), check.storeName());
-        StoreReport report = found == null ? null : found.withLastKnownValues(now);
+        StoreReport report = findStoreReport(check.storeType(), check.storeName());
         CheckExplanation explained = node.checker()
                 .explain(
                         check,
@@ -153,7 +152,7 @@ final class StoreRoutes {
                             "AgeMillis",
                             finding.ageNanos() == MetricCheckResult.NO_AGE ? null : toMillis(finding.ageNanos()))
                     .openObject("Hosts");
-            report.hosts(metric, now).forEach(host -> writeHostJson(json, host, metric, now));
+            report.hosts(metric, now).forEach(host -> writeHostJson(json, host, metric, report.readingsAsOf(now), now));
             json.closeObject().closeObject();
         }
         json.closeObject();
@@ -170,17 +169,17 @@ final class StoreRoutes {
                 .closeObject();
     }
 
-    private static void writeHostJson(JsonWriter json, HostReading host, MetricSpec metric, Moment now) {
-        HostStatus status = host.status(metric.freshnessNanos(), now.nanos());
+    private static void writeHostJson(JsonWriter json, HostReading host, MetricSpec metric, Moment asOf, Moment now) {
+        HostStatus status = host.status(metric.freshnessNanos(), asOf.nanos());
         json.openObject(host.host().toString())
                 .put("Counted", status == HostStatus.COUNTED)
                 .putIfNotNull("Why", status == HostStatus.COUNTED ? null : status)
-                .putIfNotNull("Awaits", host.newHostExclusionReason(metric, now.nanos()));
+                .putIfNotNull("Awaits", host.newHostExclusionReason(metric, asOf.nanos()));
         switch (host.reading()) {
             case MetricReading.Value value -> {
                 long age = now.nanos() - value.atNanos();
                 json.put("Value", value.value());
-                if (age > metric.freshnessNanos()) {
+                if (asOf.nanos() - value.atNanos() > metric.freshnessNanos()) {
                     writeFailureJson(json, ProbeFailureKind.STALE);
                 }
                 json.put("AgeMillis", toMillis(age)).putIfNotNull("Detail", value.note());

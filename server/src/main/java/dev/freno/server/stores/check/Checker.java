@@ -7,6 +7,7 @@ import dev.freno.core.check.CheckVerdict;
 import dev.freno.core.check.Decision;
 import dev.freno.core.check.RetryAfter;
 import dev.freno.core.check.StoreState;
+import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Rules;
@@ -16,7 +17,8 @@ import dev.freno.core.store.TurnSettings;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.group.Group;
-import dev.freno.server.stores.check.OnDemandProbing.WriteDemand;
+import dev.freno.server.stores.schedule.ProbeDelay;
+import dev.freno.server.stores.schedule.StoreDemand.WriteDemand;
 import dev.freno.server.stores.turn.ReplicaProgress;
 import java.util.HashMap;
 import java.util.List;
@@ -85,8 +87,8 @@ public final class Checker {
             return false;
         }
         Map<StoreKey, LiveStore> others = stores.requiredStores(store);
-        if ((others.isEmpty() && !store.onDemandProbing().mayNeedNewReadings(request.threshold()))
-                || !group.isLeader()) {
+        store.demand().recordCheck();
+        if ((others.isEmpty() && request.threshold() == null && !store.rounds().mayHoldChecks()) || !group.isLeader()) {
             return false;
         }
         Moment now = moments.now();
@@ -128,9 +130,9 @@ public final class Checker {
         if (store == null) {
             return CompletableFuture.completedStage(null);
         }
-        CompletionStage<Void> all = store.onDemandProbing().awaitNewReadings();
+        CompletionStage<Void> all = store.rounds().awaitNewReadings();
         for (LiveStore other : stores.requiredStores(store).values()) {
-            all = all.runAfterBoth(other.onDemandProbing().awaitNewReadings(), () -> {});
+            all = all.runAfterBoth(other.rounds().awaitNewReadings(), () -> {});
         }
         return all;
     }
@@ -141,29 +143,43 @@ public final class Checker {
      */
     public void recordClientRequestForLoad(CheckRequest request, Moment now) {
         for (LiveStore store : storeAndRequiredStores(request)) {
-            store.onDemandProbing().recordClientRequestForLoad(now.nanos());
+            store.demand().recordRequestForLoad(now.nanos());
             if (!request.isRead()) {
-                store.onDemandProbing().recordWriteDemand(WriteDemand.CHECK);
+                store.demand().recordWriteDemand(WriteDemand.CHECK);
             }
         }
     }
 
     /** Makes the probes of a store with turns in flight, and of the stores that it requires, as frequent as configured. */
     void probeFrequently(LiveStore store, Moment now) {
-        store.onDemandProbing().probeFrequently(now.nanos());
-        stores.requiredStores(store)
-                .values()
-                .forEach(other -> other.onDemandProbing().probeFrequently(now.nanos()));
+        store.probeFrequently(now.nanos());
+        stores.requiredStores(store).values().forEach(other -> other.probeFrequently(now.nanos()));
     }
 
     /** Keeps the backlog and the sessions of a store with turns in flight measured, and those of the stores that it requires. */
     void recordTurnsInFlight(LiveStore store) {
-        store.onDemandProbing().recordWriteDemand(WriteDemand.TURN);
-        store.recordDemandForSessionCounts();
-        for (LiveStore other : stores.requiredStores(store).values()) {
-            other.onDemandProbing().recordWriteDemand(WriteDemand.TURN);
-            other.recordDemandForSessionCounts();
+        store.recordTurnsInFlight();
+        stores.requiredStores(store).values().forEach(LiveStore::recordTurnsInFlight);
+    }
+
+    /** Returns why the node itself may have caused a refusal; null for a verdict that its delay does not explain. */
+    public @Nullable ReadingExplanation explainByOwnDelay(CheckRequest request, CheckVerdict verdict) {
+        ProbeDelay delay = stores.probeDelay();
+        if (verdict.isAllowed()
+                || !delay.explainsTimeouts()
+                || !(verdict instanceof CheckVerdict.MetricsVerdict measured)) {
+            return null;
         }
+        CheckVerdict.RequiredStoreVerdict blocker = measured.blockingRequiredStore();
+        if (blocker != null) {
+            return explainByOwnDelay(request.forStore(blocker.store().name()), blocker.verdict());
+        }
+        LiveStore store = findStore(request);
+        return store != null
+                        && store.delayBehindRefusal(delay, now().nanos())
+                                .explainsRefusal(store.state().spec(), measured.decisive())
+                ? delay.toExplanation()
+                : null;
     }
 
     /** Returns whether the capacity of a store that this store requires leaves no room for the app's write. */

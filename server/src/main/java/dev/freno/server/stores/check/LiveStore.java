@@ -13,13 +13,17 @@ import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
-import dev.freno.core.store.MetricSpec.ProbeTarget;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.store.TurnSettings;
 import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
+import dev.freno.server.stores.schedule.ProbeDelay;
+import dev.freno.server.stores.schedule.ProbeRounds;
+import dev.freno.server.stores.schedule.ProbeRounds.Round;
+import dev.freno.server.stores.schedule.StoreDemand;
 import dev.freno.server.stores.turn.TurnQueue;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +39,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +68,20 @@ public final class LiveStore {
     private volatile long lowPriorityUntilNanos = -1;
     private volatile WriteRefusalPeriod refusal = WriteRefusalPeriod.NONE;
     private final Set<Runnable> stateListeners = new CopyOnWriteArraySet<>();
-    private final OnDemandProbing readings;
+    private final StoreDemand demand = new StoreDemand();
+    private final ProbeRounds rounds;
+
+    /** Set while the store is dormant, and kept afterwards. */
+    private volatile @Nullable LastRound lastRound;
+
+    private final RoundReadings roundReadings = new RoundReadings(metrics, demand);
+    private LongPredicate areHostsCurrent = sinceNanos -> true;
+    private LongPredicate haveServersAnswered = sinceNanos -> true;
+
+    /** Whether a check has woken the store, and its list of hosts is still the one from before the pause. */
+    private boolean isHostListOutdated;
+
+    private long roundLimitNanos = Duration.ofSeconds(10).toNanos();
     private final ReplicaProgressReader replicaProgress;
     private volatile TurnQueue turns = new TurnQueue();
     private volatile Map<String, List<Backlog>> backlogs = Map.of();
@@ -70,21 +89,24 @@ public final class LiveStore {
     private volatile @Nullable InstanceKey lostPrimary;
     private volatile boolean hasDemandForSessionCounts;
     private volatile long primaryFullSinceNanos = NOT_FULL;
-    private double slowProbeSeconds;
+    private long standbyIntervalNanos;
     private final boolean hasForesight;
     private final @Nullable OverloadRecovery recovery;
     /** Whether several changes to the store are being applied as a batch, which checks must see only as a whole. */
     private boolean isInBatch;
 
-    /** Creates the state of a store that has no readings yet and never becomes dormant. */
     public LiveStore(StoreSpec spec) {
-        this(spec, new OnDemandProbing());
+        this(spec, IdleStoreSettings.WAKE_LIMIT);
     }
 
-    /** Creates the state of a store that has no readings yet. */
-    public LiveStore(StoreSpec spec, OnDemandProbing readings) {
+    /**
+     * Creates the state of a store that has no readings yet.
+     *
+     * @param wakeLimit the longest wait of a check after an election or a time of dormancy
+     */
+    public LiveStore(StoreSpec spec, Duration wakeLimit) {
         this.spec = spec;
-        this.readings = readings;
+        this.rounds = new ProbeRounds(demand, wakeLimit);
         this.hasForesight = spec.metrics().stream().anyMatch(MetricSpec::foresight);
         this.replicaProgress = new ReplicaProgressReader(spec.metrics().size());
         StoreSpec.RecoveryPeriod settings = spec.policy().recovery();
@@ -110,14 +132,25 @@ public final class LiveStore {
         return spec.key();
     }
 
-    /** Returns whether the store's hosts are probed slowly because no client sends checks. Thread-safe. */
+    /** Returns whether the store's hosts are probed only in rounds, because no client sends checks. Thread-safe. */
     public boolean isDormant() {
-        return readings.isDormant();
+        return rounds.isDormant();
     }
 
     /** Returns the store's latest published state. Thread-safe. */
     public StoreState state() {
         return state;
+    }
+
+    /** Returns what reports show of a dormant store, also during the round that wakes it; otherwise null. Thread-safe. */
+    public @Nullable LastRound lastRound() {
+        return rounds.isDormantOrWaking() ? lastRound : null;
+    }
+
+    /** Returns the state that reports show: the latest one, or that of a dormant store's last round. Thread-safe. */
+    public StoreState reportedState() {
+        LastRound last = lastRound();
+        return last == null ? state : last.state();
     }
 
     /** Adds a callback that runs each time the store publishes a new state. It must be quick. Thread-safe. */
@@ -130,9 +163,21 @@ public final class LiveStore {
         stateListeners.remove(listener);
     }
 
-    /** Returns the tracker that makes checks wait for newer readings. Thread-safe. */
-    public OnDemandProbing onDemandProbing() {
-        return readings;
+    /** Returns what clients request from the store. Thread-safe. */
+    public StoreDemand demand() {
+        return demand;
+    }
+
+    /** Returns the rounds of probes for which checks wait. Thread-safe. */
+    public ProbeRounds rounds() {
+        return rounds;
+    }
+
+    /** Makes probes more frequent at once, because jobs wait until a probe shows their writes as applied. Thread-safe. */
+    public void probeFrequently(long nowNanos) {
+        if (demand.recordWrites(nowNanos)) {
+            rounds.requestProbes();
+        }
     }
 
     /** Returns the store's turns. Thread-safe. */
@@ -193,6 +238,7 @@ public final class LiveStore {
                     latest instanceof SessionCount.Counted count && count.sessions() >= capacity && capacity > 0
                             ? Math.min(primaryFullSinceNanos, count.atNanos())
                             : NOT_FULL;
+            updateLastRoundIfPaused();
         }
     }
 
@@ -208,6 +254,13 @@ public final class LiveStore {
         }
     }
 
+    /** Keeps the store awake, and its backlog and sessions measured, although its workers send no check. Thread-safe. */
+    void recordTurnsInFlight() {
+        demand.recordCheck();
+        demand.recordWriteDemand(StoreDemand.WriteDemand.TURN);
+        recordDemandForSessionCounts();
+    }
+
     /** Returns whether a request has depended on the capacity since the last call. Requires the store's lock. */
     public boolean takeDemandForSessionCounts() {
         if (!hasDemandForSessionCounts) {
@@ -221,7 +274,7 @@ public final class LiveStore {
     public void recordPlainWriteCheck() {
         recordDemandForSessionCounts();
         if (hasForesight) {
-            readings.recordWriteDemand(OnDemandProbing.WriteDemand.CHECK);
+            demand.recordWriteDemand(StoreDemand.WriteDemand.CHECK);
         }
     }
 
@@ -237,7 +290,11 @@ public final class LiveStore {
 
     /** Records a check, and returns whether it must wait for newer readings before it is decided. Thread-safe. */
     public boolean needsNewReadings(@Nullable Double threshold, long nowNanos) {
-        return readings.needsNewReadings(threshold, state, nowNanos);
+        demand.recordCheck();
+        if (threshold != null) {
+            demand.recordThreshold(threshold, nowNanos);
+        }
+        return rounds.needsNewReadings(threshold, state, nowNanos);
     }
 
     /** Returns whether low-priority checks of the store are refused at the given instant. Thread-safe. */
@@ -383,18 +440,19 @@ public final class LiveStore {
             isInBatch = false;
         }
         updateStateSnapshot();
-        releaseWaitingChecks(now);
+        finishRoundIfComplete(now);
     }
 
-    /**
-     * Records the long probe interval that is used on a follower node or while the store is dormant. The measured lag
-     * can be too high by up to that interval.
-     */
-    public void setSlowProbeInterval(Duration interval) {
-        slowProbeSeconds = interval.toNanos() / 1e9;
-        if (recovery != null) {
-            recovery.setSlowProbeInterval(interval);
-        }
+    /** Records the long probe interval of a follower node. A lag that is measured there can be too high by that interval. */
+    public void setStandbyInterval(Duration interval) {
+        standbyIntervalNanos = interval.toNanos();
+    }
+
+    /** Dates a host's failures anew, because no probe of that host will run in the present round. */
+    public void confirmFailures(InstanceKey host, long nowNanos) {
+        updateMetricsAndSnapshot(metric -> metric.findReading(host) instanceof MetricReading.Failure failure
+                && metric.recordReading(
+                        host, new MetricReading.Failure(failure.kind(), failure.why(), nowNanos), nowNanos));
     }
 
     /** Records a host's new reading of a metric. A reading from a host that has left the store is dropped. */
@@ -402,7 +460,7 @@ public final class LiveStore {
         if (metrics.get(metric).recordReading(host, reading, now.nanos())) {
             updateStateSnapshot();
         }
-        releaseWaitingChecks(now);
+        finishRoundIfComplete(now);
     }
 
     /** Returns whether a host's latest reading is a value rather than a failure. Requires the store's lock. */
@@ -420,6 +478,11 @@ public final class LiveStore {
         return null;
     }
 
+    /** Returns the part of the node's delay that can be the cause of the store's present refusal. Thread-safe. */
+    public ProbeDelay delayBehindRefusal(ProbeDelay ofNode, long nowNanos) {
+        return ofNode.mayHaveCausedRefusalOf(writeRefusalDurationNanos(nowNanos)) ? ofNode : ProbeDelay.NONE;
+    }
+
     /** Returns the primary whose failed probes explain the lag by which the store refuses writes, or null. Thread-safe. */
     public @Nullable InstanceKey lostPrimary() {
         return lostPrimary;
@@ -432,7 +495,7 @@ public final class LiveStore {
     /** Recomputes each metric's value over all hosts if a host's reading has expired. Cheap if none has expired. */
     public void reaggregateIfReadingsExpired(Moment now) {
         updateMetricsAndSnapshot(metric -> metric.reaggregateIfReadingsExpired(now.nanos()));
-        releaseWaitingChecks(now);
+        finishRoundIfComplete(now);
     }
 
     /**
@@ -441,7 +504,7 @@ public final class LiveStore {
      * fresh probes. Requires the store's lock.
      */
     public long nextAggregationDueNanos() {
-        if (readings.isProbeRoundRunning()) {
+        if (rounds.runningRound() != null) {
             return Long.MIN_VALUE;
         }
         long soonest = Long.MAX_VALUE;
@@ -451,51 +514,84 @@ public final class LiveStore {
         return soonest;
     }
 
-    private void releaseWaitingChecks(Moment now) {
-        if (isInBatch) {
-            return;
-        }
-        readings.finishProbeRoundIfDone(
-                sinceNanos -> {
-                    boolean hasAllReadings = metrics.stream()
-                            // External metrics are polled at a fixed rate, so checks do not wait for them.
-                            .filter(metric -> metric.spec().probeTarget() != ProbeTarget.ELSEWHERE)
-                            .allMatch(metric -> metric.hasReadingsSince(sinceNanos));
-                    if (hasAllReadings) {
-                        // Recompute each metric's value over all hosts, so that the waiting checks see all new
-                        // readings.
-                        updateMetricsAndSnapshot(metric -> metric.runPendingAggregation(now.nanos()));
-                    }
-                    return hasAllReadings && !mayOverstateLag(sinceNanos, now.nanos());
-                },
-                now.nanos());
+    /**
+     * Sets what else must be true before a round ends that follows a pause. The conditions receive the start of the round,
+     * and are called with the store's lock held.
+     *
+     * @param hosts whether host discovery and the HTTP checks have caught up. Until then, a woken store has no values
+     * @param servers whether all servers have answered their probes
+     * @param limit the time after which such a round ends anyway
+     */
+    public void setRoundConditions(LongPredicate hosts, LongPredicate servers, Duration limit) {
+        areHostsCurrent = hosts;
+        haveServersAnswered = servers;
+        roundLimitNanos = limit.toNanos();
     }
 
-    /**
-     * Returns whether a lag may exceed its threshold only because the store was probed slowly until the given instant. A
-     * replica that is 20 ms behind lacks the primary's newest position, and the previous position can be a minute old.
-     * The lag is then too high by at most one slow interval, until the replica reaches a position from after that instant.
-     */
-    private boolean mayOverstateLag(long sinceNanos, long nowNanos) {
-        if (!readings.mayBeStaleFromSlowProbing()) {
+    /** Makes a store dormant that has not been probed yet. */
+    public void startDormant(long nowNanos) {
+        lastRound = new LastRound(state, hostReadings(), null);
+        var _ = rounds.becomeDormant(nowNanos);
+    }
+
+    /** Pauses the store's probes unless a round is running, and returns whether the store has become dormant. */
+    public boolean becomeDormant(Moment now) {
+        if (rounds.isDormant() || rounds.runningRound() != null) {
             return false;
         }
-        double secondsAtFullRate = (nowNanos - sinceNanos) / 1e9;
-        for (int i = 0; i < metrics.size(); i++) {
-            MetricSpec metric = metrics.get(i).spec();
-            double configured = metric.watchOnly() ? Double.POSITIVE_INFINITY : metric.threshold();
-            // The threshold of a read check applies to the first metric.
-            double threshold = i == 0 ? Math.min(configured, readings.lowestThreshold(nowNanos)) : configured;
-            if (metric.probeTarget() != ProbeTarget.ELSEWHERE
-                    && metrics.get(i).aggregate() instanceof MetricAggregate.HighestValue lag
-                    && !lag.mayJump()
-                    && lag.oldest() != null
-                    && lag.oldest().maxPossibleLag(nowNanos) > Math.max(threshold, secondsAtFullRate)
-                    && lag.value() - slowProbeSeconds <= threshold + secondsAtFullRate) {
-                return true;
-            }
+        lastRound = summarizeRound(now);
+        return rounds.becomeDormant(now.nanos());
+    }
+
+    /** Evaluates the present hosts and readings as of the end of a round, which is null before the first round. */
+    private LastRound summarizeRound(@Nullable Moment end) {
+        List<MetricAggregate> aggregates = metrics.stream()
+                .map(metric -> end == null ? MetricAggregate.NOT_COLLECTED : metric.aggregateAsOf(end.nanos()))
+                .map(this::addDiscoveryFailure)
+                .map(LastRound::withoutExpiry)
+                .toList();
+        SessionCount sessions = LastRound.withoutExpiry(state.sessions());
+        return new LastRound(
+                new StoreState(spec, aggregates, readOnlyPrimary, state.recovering(), Map.of(), sessions),
+                hostReadings(),
+                end);
+    }
+
+    /** Ends the running round if its result is certain, or if its time is up. */
+    public void finishRoundIfComplete(Moment now) {
+        Round round = rounds.runningRound();
+        if (round == null || isInBatch) {
+            return;
         }
-        return false;
+        boolean hasTimeLeft = now.nanos() - round.sinceNanos() < roundLimitNanos;
+        boolean awaitsHosts = hasTimeLeft && round.followsPause() && !areHostsCurrent.test(round.sinceNanos());
+        if (isHostListOutdated != (awaitsHosts && round.cause() == ProbeRounds.Cause.FIRST_CHECK)) {
+            isHostListOutdated = !isHostListOutdated;
+            updateStateSnapshot();
+        }
+        if (awaitsHosts || (!isRoundComplete(round, now.nanos()) && hasTimeLeft)) {
+            rounds.enforceWaitLimit(round, now.nanos());
+            return;
+        }
+        if (round.cause() == ProbeRounds.Cause.BUDGET) {
+            lastRound = summarizeRound(now);
+        }
+        rounds.finishRound(round, now.nanos());
+    }
+
+    private boolean isRoundComplete(Round round, long nowNanos) {
+        if (round.followsPause() && !haveServersAnswered.test(round.sinceNanos())) {
+            return false;
+        }
+        if (round.followsPause() && roundReadings.hasDecisiveFailure(round)) {
+            return true;
+        }
+        if (!roundReadings.areAllNew(round, nowNanos)) {
+            return false;
+        }
+        // Recompute each metric's value over all hosts, so that the waiting checks see all new readings.
+        updateMetricsAndSnapshot(metric -> metric.runPendingAggregation(nowNanos));
+        return !roundReadings.mayOverstateLag(round, lastRound, nowNanos);
     }
 
     /** Applies an update to every metric, and publishes a new state if any update returns true. */
@@ -523,22 +619,24 @@ public final class LiveStore {
 
     /** Returns a report with the store's state and the readings behind it. Requires the store's lock. */
     public StoreReport report(DiscoveryStatus inventory) {
-        return report(inventory, hostReadings(), List.of(), null);
+        return report(inventory, UnaryOperator.identity(), List.of(), null);
     }
 
     /**
-     * Returns a report of the store that includes the given readings, failure times and warning. {@link StoreReport}
-     * describes the parameters.
+     * Returns a report of the store that includes the given failure times and warning, which {@link StoreReport} describes.
+     *
+     * @param annotate adds advice to the readings of all metrics
      */
     public StoreReport report(
             DiscoveryStatus inventory,
-            List<List<HostReading>> hosts,
+            UnaryOperator<List<List<HostReading>>> annotate,
             List<Map<InstanceKey, Long>> failingSinceNanos,
             @Nullable String unwatched) {
+        LastRound last = lastRound();
         return new StoreReport(
-                state,
-                hosts,
-                isDormant(),
+                last == null ? state : last.state(),
+                annotate.apply(last == null ? hostReadings() : last.hosts()),
+                last == null ? null : new StoreReport.Dormancy(last.end()),
                 inventory,
                 List.of(),
                 Map.of(),
@@ -572,10 +670,30 @@ public final class LiveStore {
         }
         StoreState latest =
                 new StoreState(spec, aggregates, readOnlyPrimary, false, state.backlogs(), state.sessions());
-        state = recovery == null
-                ? latest
-                : latest.withRecoveringFromOverload(
-                        recovery.recordState(latest, isDormant() || readings.mayBeStaleFromSlowProbing()));
+        boolean isRecovering = recovery != null && recovery.recordState(latest, findProbeGapNanos());
+        // A replica that has joined during the pause may be behind.
+        state = (isHostListOutdated ? StoreState.withoutReadings(spec).withSessions(latest.sessions()) : latest)
+                .withRecoveringFromOverload(isRecovering);
+        updateLastRoundIfPaused();
         stateListeners.forEach(Runnable::run);
+    }
+
+    /** Between two rounds, an operator can skip a host, and an external metric can change. */
+    private void updateLastRoundIfPaused() {
+        LastRound last = lastRound;
+        if (last != null && rounds.isPaused()) {
+            lastRound = summarizeRound(last.end());
+        }
+    }
+
+    /** Returns by how much a lag can be too high because the primary is or was probed rarely; 0 for continuous probes. */
+    private long findProbeGapNanos() {
+        Round round = rounds.runningRound();
+        if (round != null && round.followsPause()) {
+            return Math.max(1, round.gapNanos());
+        }
+        return rounds.isPaused()
+                ? Long.MAX_VALUE
+                : rounds.mayBeStaleFromStandby() ? Math.max(1, standbyIntervalNanos) : 0;
     }
 }

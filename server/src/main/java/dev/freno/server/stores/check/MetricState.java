@@ -3,6 +3,7 @@ package dev.freno.server.stores.check;
 import dev.freno.core.reading.AggregationResult;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
+import dev.freno.core.reading.KnownProblem;
 import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.MetricAggregator;
 import dev.freno.core.reading.MetricReading;
@@ -76,6 +77,18 @@ final class MetricState {
 
     MetricAggregate aggregate() {
         return aggregation.aggregate();
+    }
+
+    /** Returns the aggregate that the present readings give at an earlier instant, at which they had not expired yet. */
+    MetricAggregate aggregateAsOf(long nanos) {
+        return aggregate() instanceof MetricAggregate.NotCollected && !hasFirstReadings
+                ? aggregate()
+                : MetricAggregator.aggregate(
+                                usesFallbackHosts ? hostsIncludingLastResort() : hosts.values(),
+                                ignore,
+                                metric.freshnessNanos(),
+                                nanos)
+                        .aggregate();
     }
 
     /** Only a published value enables grace periods: a primary whose replicas cannot be listed also has a lag of 0. */
@@ -230,11 +243,33 @@ final class MetricState {
                 });
     }
 
-    /** To measure a steady lag of 12 s, a new store needs the primary's positions of 12 s. */
+    /** To measure a steady lag of 12 s, a new store needs the primary's positions of 12 s. A failover discards a lag. */
     private boolean isLagStillBeingMeasured(HostReading host) {
-        return metric.probeTarget().isReadFromEachHost()
-                && host.reading() instanceof MetricReading.Failure failure
-                && failure.kind() == ProbeFailureKind.NOT_CAUGHT_UP;
+        return metric.probeTarget().isReadFromEachHost() && isProvisional(host.reading());
+    }
+
+    private static boolean isProvisional(@Nullable MetricReading reading) {
+        return reading instanceof MetricReading.Failure failure
+                && (failure.kind() == ProbeFailureKind.NOT_CAUGHT_UP
+                        || failure.cause() == KnownProblem.PRIMARY_CHANGED);
+    }
+
+    /** Returns whether a counted host has a failure that further probes will replace, also in a primary's list of standbys. */
+    boolean hasProvisionalReading() {
+        return hosts.values().stream()
+                .anyMatch(host -> host.status() == HostStatus.COUNTED && isProvisional(host.reading()));
+    }
+
+    /** Returns whether the metric refuses writes because more hosts have been unreachable since an instant than are tolerated. */
+    boolean hasFailedSince(long nanos) {
+        long failedHosts = hosts.values().stream()
+                .filter(host -> host.status() == HostStatus.COUNTED
+                        && host.reading() instanceof MetricReading.Failure failure
+                        && failure.atNanos() >= nanos
+                        && failure.kind() == ProbeFailureKind.CONNECT
+                        && host.graceUntilNanos() < nanos)
+                .count();
+        return !metric.watchOnly() && !ignore.connectFailures() && failedHosts > ignore.hosts();
     }
 
     boolean isAnyFirstReadingPending() {

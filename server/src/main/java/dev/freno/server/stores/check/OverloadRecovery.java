@@ -5,7 +5,6 @@ import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreSpec;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +22,6 @@ final class OverloadRecovery {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final StoreSpec.RecoveryPeriod settings;
-    /** The probe interval in seconds when the hosts were last probed slowly. */
-    private double slowIntervalSeconds;
 
     private boolean hasBeenHealthy;
     private boolean isRecovering;
@@ -34,18 +31,13 @@ final class OverloadRecovery {
         this.settings = settings;
     }
 
-    /** Records the long probe interval that is used on a follower node or while the store is dormant. */
-    void setSlowProbeInterval(Duration interval) {
-        slowIntervalSeconds = interval.toNanos() / NANOS_PER_SECOND;
-    }
-
     /**
      * Records a new state of the store, and returns whether writes must still wait for recovery.
      *
-     * @param isProbedSlowly whether hosts are probed slowly, on a follower or for a dormant store, so that stale readings
-     *     are expected
+     * @param gapNanos the time between two probes on a follower or for a dormant store, where stale readings are expected;
+     *     0 while the hosts are probed continuously
      */
-    boolean recordState(StoreState state, boolean isProbedSlowly) {
+    boolean recordState(StoreState state, long gapNanos) {
         boolean exceedsThreshold = false;
         boolean hasMissingValue = false;
         List<MetricAggregate> aggregates = state.aggregates();
@@ -56,9 +48,9 @@ final class OverloadRecovery {
             }
             switch (aggregates.get(i)) {
                 case MetricAggregate.HighestValue found ->
-                    exceedsThreshold |= lowerBoundOfMetricValue(metric, found, isProbedSlowly) > metric.threshold();
+                    exceedsThreshold |= lowerBoundOfMetricValue(metric, found, gapNanos) > metric.threshold();
                 case MetricAggregate.Failed failed
-                when isProbedSlowly && failed.failure().kind() == ProbeFailureKind.STALE -> {
+                when gapNanos > 0 && failed.failure().kind() == ProbeFailureKind.STALE -> {
                     return isRecovering;
                 }
                 case MetricAggregate.Failed failed -> hasMissingValue = true;
@@ -80,9 +72,9 @@ final class OverloadRecovery {
      * Returns the lowest value that a metric can really have, given its reading. While the primary is probed slowly,
      * the measured lag can be too high by up to one probe interval.
      */
-    private double lowerBoundOfMetricValue(
-            MetricSpec metric, MetricAggregate.HighestValue found, boolean isProbedSlowly) {
-        return isProbedSlowly && metric.isTimeLagMetric() ? found.value() - slowIntervalSeconds : found.value();
+    private static double lowerBoundOfMetricValue(
+            MetricSpec metric, MetricAggregate.HighestValue found, long gapNanos) {
+        return metric.isTimeLagMetric() ? found.value() - gapNanos / NANOS_PER_SECOND : found.value();
     }
 
     private void recordState(MetricAggregate.HighestValue first) {

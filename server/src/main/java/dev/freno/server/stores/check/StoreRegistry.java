@@ -5,6 +5,7 @@ import dev.freno.core.check.StoreState;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
+import dev.freno.server.stores.schedule.ProbeDelay;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ public final class StoreRegistry {
     private final Set<String> types;
     private volatile StoreLookupIndex index;
     private volatile ShareDomainHealth shared = (store, nowNanos) -> true;
+    private volatile Supplier<ProbeDelay> probeDelay = () -> ProbeDelay.NONE;
 
     /**
      * The health of stores as reported by the leaders of other freno deployments in the same {@code ShareDomain}. Every
@@ -91,6 +94,21 @@ public final class StoreRegistry {
      */
     public void setShareDomainHealth(ShareDomainHealth others) {
         shared = others;
+    }
+
+    public void setProbeDelaySource(Supplier<ProbeDelay> source) {
+        probeDelay = source;
+    }
+
+    /** Returns by how much the probes of this node's stores are late. */
+    public ProbeDelay probeDelay() {
+        return probeDelay.get();
+    }
+
+    /** Returns whether reports show the last round of a store or of one that it requires, instead of the latest state. */
+    public boolean dependsOnDormantStore(LiveStore store) {
+        return store.lastRound() != null
+                || requiredStores(store).values().stream().anyMatch(other -> other.lastRound() != null);
     }
 
     boolean isHealthyInShareDomain(StoreKey store, long nowNanos) {
@@ -160,10 +178,10 @@ public final class StoreRegistry {
         return index.all();
     }
 
-    /** Evaluates a store and its required stores as a check would, ignoring leadership and rules. */
+    /** Evaluates a store and its required stores for a report, ignoring leadership and rules. */
     public CheckVerdict.MetricsVerdict evaluateStore(LiveStore store, Moment now) {
         return Checker.evaluateStore(
-                store.state(), statesOfRequiredStores(store), unhealthyInShareDomain(store, now.nanos()), now);
+                store.reportedState(), statesOfRequiredStores(store), unhealthyInShareDomain(store, now.nanos()), now);
     }
 
     /** Returns since when a store, or any store that it requires, has refused writes. */
@@ -173,11 +191,11 @@ public final class StoreRegistry {
                 .reduce(store.writeRefusalPeriod(), WriteRefusalPeriod::earliestOf);
     }
 
-    /** Returns the latest states of the stores that a store requires. */
+    /** Returns the states that reports show of the stores that a store requires. */
     public Map<StoreKey, StoreState> statesOfRequiredStores(LiveStore store) {
         return requiredStores(store).entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(
-                        Map.Entry::getKey, other -> other.getValue().state()));
+                        Map.Entry::getKey, other -> other.getValue().reportedState()));
     }
 
     /**

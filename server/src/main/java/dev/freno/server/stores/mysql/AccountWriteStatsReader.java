@@ -7,7 +7,7 @@ import dev.freno.server.stores.probe.DatabaseSession.AccountStatistics;
 import dev.freno.server.stores.probe.DatabaseSession.StatisticsUnavailable;
 import dev.freno.server.stores.probe.DatabaseSession.WritesByAccount;
 import dev.freno.server.stores.probe.ServerException;
-import dev.freno.server.stores.report.WriterStatistics.WriteVolumeUnit;
+import dev.freno.server.stores.probe.WriterStatistics.WriteVolumeUnit;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;

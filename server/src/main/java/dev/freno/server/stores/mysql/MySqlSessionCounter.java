@@ -11,7 +11,6 @@ import dev.freno.server.stores.probe.ProbeResult.ActiveSessions;
 import dev.freno.server.stores.probe.ProbeResult.SessionResult;
 import dev.freno.server.stores.probe.ProbeResult.UncountedSessions;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -70,7 +69,8 @@ final class MySqlSessionCounter {
         }
         if (seesAllSessions) {
             try {
-                return new ActiveSessions(listActiveSessions().size(), false);
+                MySqlSessionList.Listing active = listActiveSessions();
+                return new ActiveSessions(active.sessions().size(), false, active.rowCount());
             } catch (SQLException failed) {
                 rethrowUnlessRejected(failed);
             }
@@ -85,23 +85,21 @@ final class MySqlSessionCounter {
 
     /** Counts the active sessions that do not wait for a lock. Fails without {@code PROCESS}. */
     int countBusySessions() throws SQLException {
-        long sessions = listActiveSessions().stream()
+        long sessions = listActiveSessions().sessions().stream()
                 .filter(session -> !session.waitsForLock())
                 .count();
         return (int) Math.max(0, sessions - countRowLockWaits());
     }
 
-    private List<ProcessListRow> listActiveSessions() throws SQLException {
+    private MySqlSessionList.Listing listActiveSessions() throws SQLException {
         String ownUser = connection.readUserName();
-        return connection
-                .readProcessList(
-                        MySqlSessionList.Scope.NOT_IDLE,
-                        session -> runsStatement(session)
-                                && !isProbe(session, ownUser)
-                                && !isSleeping(session)
-                                && !isParked(session)
-                                && !waitsForItsClient(session))
-                .sessions();
+        return connection.readProcessList(
+                MySqlSessionList.Scope.NOT_IDLE,
+                session -> runsStatement(session)
+                        && !isProbe(session, ownUser)
+                        && !isSleeping(session)
+                        && !isParked(session)
+                        && !waitsForItsClient(session));
     }
 
     private static boolean runsStatement(ProcessListRow session) {

@@ -2,7 +2,6 @@ package dev.freno.server.stores.probe;
 
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.report.WriterStatistics;
 import dev.freno.server.topology.ServerStatus;
 import dev.freno.server.topology.WritePosition;
 import java.net.InetAddress;

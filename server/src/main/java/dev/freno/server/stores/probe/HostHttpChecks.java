@@ -77,6 +77,9 @@ public final class HostHttpChecks {
         private boolean isRunning;
         private long dueNanos = Long.MIN_VALUE;
 
+        /** When the oldest check without a result was due. Unlike {@link #dueNanos}, this advances only with the result. */
+        private long resultDueNanos = Long.MIN_VALUE;
+
         private HostCheck(InstanceKey host, HostCheckResult result) {
             this.host = host;
             this.result = result;
@@ -132,6 +135,13 @@ public final class HostHttpChecks {
                 : check == null ? HostCheckResult.AWAITED : check.result;
     }
 
+    /** Returns whether a check that was due at the given instant has no result yet. A host whose check fails counts anyway. */
+    public boolean hasOverdueChecks(long nanos) {
+        return config.httpCheck() != null
+                && checks.values().stream()
+                        .anyMatch(check -> check.result != HostCheckResult.FAILED && check.resultDueNanos <= nanos);
+    }
+
     /** Starts the HTTP checks that are due. */
     public void startDueChecks(long nowNanos) {
         StoreConfig.HttpCheck settings = config.httpCheck();
@@ -175,6 +185,7 @@ public final class HostHttpChecks {
         }
         if (check.isRunning) {
             check.isRunning = false;
+            check.resultDueNanos = check.dueNanos;
             idleChecks.add(check);
         }
         HostCheckResult before = check.result;

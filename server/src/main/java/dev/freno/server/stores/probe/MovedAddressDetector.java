@@ -26,6 +26,7 @@ public final class MovedAddressDetector {
     private final String connectedServer;
     private final LoginRenewal renewal;
     private long slotNanos = NO_SLOT;
+    private boolean isSlotOfDormantStore;
     private @Nullable CompletableFuture<String> serverAtAddress;
 
     MovedAddressDetector(
@@ -56,34 +57,51 @@ public final class MovedAddressDetector {
                         && (list.hosts().contains(server) || server.equals(settings.primary())));
     }
 
-    /** Starts a new login if one is due, and returns whether the previous one has reached another server. */
-    boolean hasAddressMoved(long nowNanos) {
+    /** Returns whether the previous login has reached another server. If not, starts a new login if one is due. */
+    boolean hasAddressMoved(ProbeListener store, long nowNanos) {
         CompletableFuture<String> login = serverAtAddress;
-        if (login == null) {
-            startLoginIfDue(nowNanos);
-            return false;
+        if (login != null && login.isDone()) {
+            serverAtAddress = null;
+            if (login.isCompletedExceptionally()) {
+                recordFailure(login.exceptionNow());
+            } else {
+                renewal.recordSuccess();
+                if (!login.resultNow().isEmpty() && !login.resultNow().equals(connectedServer)) {
+                    return true;
+                }
+            }
         }
-        if (!login.isDone()) {
-            return false;
+        if (serverAtAddress == null
+                && !connectedServer.isEmpty()
+                && renewal.isDue(nowNanos)
+                && takeSlot(store, nowNanos)) {
+            startLogin(nowNanos);
         }
-        serverAtAddress = null;
-        if (login.isCompletedExceptionally()) {
-            recordFailure(login.exceptionNow());
-            return false;
-        }
-        renewal.recordSuccess();
-        return !login.resultNow().isEmpty() && !login.resultNow().equals(connectedServer);
+        return false;
     }
 
-    private void startLoginIfDue(long nowNanos) {
-        if (connectedServer.isEmpty() || !renewal.isDue(nowNanos)) {
-            return;
-        }
-        slotNanos = slotNanos == NO_SLOT ? threads.reserveRenewalSlot() : slotNanos;
-        if (nowNanos < slotNanos) {
-            return;
+    /** Returns the login whose result has not been read yet; null if there is none. */
+    @Nullable CompletableFuture<String> pendingLogin() {
+        return serverAtAddress;
+    }
+
+    /** Returns whether the node's limit on these logins allows one now. If not, reserves a later slot. */
+    private boolean takeSlot(ProbeListener store, long nowNanos) {
+        boolean isDormant = store.isDormant();
+        if (!(store.isAwaitedByFirstCheck() && threads.tryTakeRenewalForFirstCheck())) {
+            if (slotNanos == NO_SLOT || (isSlotOfDormantStore && !isDormant)) {
+                slotNanos = threads.reserveRenewalSlot(isDormant);
+                isSlotOfDormantStore = isDormant;
+            }
+            if (nowNanos < slotNanos) {
+                return false;
+            }
         }
         slotNanos = NO_SLOT;
+        return true;
+    }
+
+    private void startLogin(long nowNanos) {
         if (renewal.tryBeginLogin(Secret.NONE, nowNanos)) {
             CompletableFuture<String> login = new CompletableFuture<>();
             serverAtAddress = login;

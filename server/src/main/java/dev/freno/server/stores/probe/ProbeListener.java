@@ -14,6 +14,29 @@ public interface ProbeListener {
     long acceptProbeResult(ProbeLoop loop, ProbeRequest request, ProbeResult answer, long askedNanos)
             throws ServerException;
 
+    /** Returns whether the store is dormant, so that its logins must not delay those of other stores. */
+    default boolean isDormant() {
+        return false;
+    }
+
+    /** Returns whether a check has woken the store, and waits until the loop has confirmed its server's address. */
+    default boolean isAwaitedByFirstCheck() {
+        return false;
+    }
+
+    /** Returns whether the loop is paused most of the time, so that a platform thread would be wasted on it. */
+    default boolean isProbedInRounds() {
+        return false;
+    }
+
+    /** Returns whether the loop must neither connect nor probe until {@link ProbeLoop#wakeAt} is called. */
+    default boolean isPaused() {
+        return false;
+    }
+
+    /** Records by how much the loop's thread has woken up later than planned. */
+    default void recordWakeUp(long delayNanos) {}
+
     /** Records that a probe loop has connected to its server and logged in. */
     void onConnected(ProbeLoop loop);
 

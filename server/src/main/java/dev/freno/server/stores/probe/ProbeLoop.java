@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
@@ -56,7 +57,13 @@ public final class ProbeLoop implements Runnable {
     private volatile boolean isRetryRequested;
     private volatile boolean isReconnectRequested;
     private volatile boolean isHighPriority;
+    private volatile boolean isAddressUnconfirmed;
     private volatile @Nullable Thread thread;
+    private String threadName = "";
+    private boolean hasThreadForRounds;
+
+    /** False while a paused loop has no thread, whose stack would take 9 kB. Whoever sets this starts a thread. */
+    private final AtomicBoolean hasThread = new AtomicBoolean(true);
 
     private @Nullable DatabaseSession session;
     private @Nullable MovedAddressDetector moveDetector;
@@ -90,7 +97,7 @@ public final class ProbeLoop implements Runnable {
      * Whether the server refused the login or hung on a query. A request for an immediate probe must then not shorten
      * the wait before the next connection attempt.
      */
-    private boolean isRefused;
+    private volatile boolean isRefused;
 
     /** The class and location of the last unexpected exception. A bug that recurs in each probe is logged only once. */
     private String lastBug = "";
@@ -121,16 +128,30 @@ public final class ProbeLoop implements Runnable {
         return server;
     }
 
+    /** Returns whether the loop's next thread is mostly paused, and records that. */
+    boolean chooseThreadForRounds() {
+        hasThreadForRounds = store.isProbedInRounds();
+        return hasThreadForRounds;
+    }
+
     @Override
     public void run() {
         thread = Thread.currentThread();
+        threadName = Thread.currentThread().getName();
         while (isOpen) {
             boolean isUrgent = isHighPriority;
-            if (threads.shouldSwitchVirtualOrPlatform(isUrgent)) {
-                threads.start(Thread.currentThread().getName(), isUrgent, this);
+            if (store.isProbedInRounds() != hasThreadForRounds) {
+                threads.start(threadName, this);
+                return;
+            }
+            if (!hasThreadForRounds && threads.shouldSwitchVirtualOrPlatform(isUrgent)) {
+                threads.start(threadName, isUrgent, this);
                 return;
             }
             long planned = runNextProbeStep();
+            if (planned == NEVER && hasThreadForRounds && releaseThread()) {
+                return;
+            }
             long wait = nextStepDueNanos(planned) - now();
             boolean waits = wait > 0;
             while (wait > 0) {
@@ -138,10 +159,24 @@ public final class ProbeLoop implements Runnable {
                 wait = nextStepDueNanos(planned) - now();
             }
             if (waits && isOpen && !isRetryRequested) {
-                threads.recordSchedulingDelay(-wait);
+                store.recordWakeUp(-wait);
             }
         }
         disconnect();
+    }
+
+    /** Returns whether the paused loop's thread may end, which it may not if another thread has just woken the loop. */
+    private boolean releaseThread() {
+        hasThread.set(false);
+        return nextStepDueNanos(NEVER) == NEVER || !hasThread.compareAndSet(false, true);
+    }
+
+    private void wakeThread() {
+        if (hasThread.compareAndSet(false, true)) {
+            threads.start(threadName, this);
+        } else {
+            LockSupport.unpark(thread);
+        }
     }
 
     /**
@@ -163,6 +198,9 @@ public final class ProbeLoop implements Runnable {
                 session.retryRejectedQueries();
             }
         }
+        if (store.isPaused()) {
+            return NEVER;
+        }
         long beganNanos = now();
         if (session == null) {
             if (beganNanos < connectNanos) {
@@ -179,6 +217,7 @@ public final class ProbeLoop implements Runnable {
             if (connected == null) {
                 connected = connect(beganNanos);
             } else if (isReconnectRequested || hasDnsAddressChanged(connected) || hasAddressMoved(connected)) {
+                isAddressUnconfirmed = true;
                 disconnect();
                 return AT_ONCE;
             }
@@ -188,6 +227,7 @@ public final class ProbeLoop implements Runnable {
                 hasFailed = false;
                 isRefused = false;
                 reconnects.reset();
+                isAddressUnconfirmed = wakeAfterPendingLookup();
             }
             long askedNanos = now();
             if (askedNanos < request.atNanos()) {
@@ -227,7 +267,8 @@ public final class ProbeLoop implements Runnable {
                 ? 0
                 : Math.min(beganNanos - loginTimeoutsSinceNanos, MAX_LOGIN_WAIT_NANOS);
         try {
-            DatabaseSession newSession = ScopedValue.where(LoginQueue.CURRENT, threads.loginQueue(hasFailed))
+            DatabaseSession newSession = ScopedValue.where(
+                            LoginQueue.CURRENT, threads.loginQueue(hasFailed, store.isDormant()))
                     .where(
                             TimeLimitedDatabaseSocket.KEEP_WAITING_FOR_LOGIN,
                             detail -> shouldKeepWaitingForLogin(detail, beganNanos + loginWaitNanos))
@@ -285,6 +326,7 @@ public final class ProbeLoop implements Runnable {
         abandonSession();
         connectNanos = reconnects.nextRetryNanos(retry, beganNanos, now());
         hasFailed = true;
+        isAddressUnconfirmed = false;
         isRefused = retry != ReconnectPolicy.SOON;
         store.onConnectionFailed(this, lost, beganNanos);
         return connectNanos;
@@ -299,6 +341,7 @@ public final class ProbeLoop implements Runnable {
         DatabaseSession former = session;
         session = null;
         moveDetector = null;
+        addresses = null;
         if (former != null) {
             former.close();
         }
@@ -306,10 +349,13 @@ public final class ProbeLoop implements Runnable {
 
     /** Returns whether a proxy at the server's address now forwards new connections to another server. */
     private boolean hasAddressMoved(DatabaseSession connected) throws ServerException {
-        if (moveDetector == null && renewsLogins && hasCompletedRound && connected instanceof SqlSession working) {
+        if (moveDetector == null
+                && renewsLogins
+                && (hasCompletedRound || hasThreadForRounds)
+                && connected instanceof SqlSession working) {
             moveDetector = new MovedAddressDetector(server, working, connector, threads, connectedNanos);
         }
-        boolean hasMoved = moveDetector != null && moveDetector.hasAddressMoved(now());
+        boolean hasMoved = moveDetector != null && moveDetector.hasAddressMoved(store, now());
         if (hasMoved) {
             LOG.info("{} leads to another server now", server);
         }
@@ -319,30 +365,49 @@ public final class ProbeLoop implements Runnable {
     /** Returns whether the server's host name no longer resolves to the connected address, as after a DNS failover. */
     private boolean hasDnsAddressChanged(DatabaseSession connected) {
         InetAddress present = connected.address();
-        if (present == null || now() < nextDnsLookupNanos) {
+        if (present == null) {
             return false;
         }
         CompletableFuture<List<InetAddress>> lookup = addresses;
-        if (lookup == null) {
+        if (lookup != null && lookup.isDone()) {
+            addresses = null;
+            List<InetAddress> found = lookup.join();
+            if (!found.isEmpty() && !found.contains(present)) {
+                LOG.info("{} is another server now: its name resolves to {} instead of {}", server, found, present);
+                return true;
+            }
+        }
+        if (addresses == null && now() >= nextDnsLookupNanos) {
+            nextDnsLookupNanos = now() + DNS_RECHECK_INTERVAL.toNanos();
             addresses = threads.resolveHostName(server.host());
+        }
+        return false;
+    }
+
+    /** Returns whether a first check waits for a running lookup or login, and then lets the end of that wake the loop. */
+    private boolean wakeAfterPendingLookup() {
+        CompletableFuture<?> pending =
+                addresses != null || moveDetector == null ? addresses : moveDetector.pendingLogin();
+        if (pending == null || !store.isAwaitedByFirstCheck()) {
             return false;
         }
-        if (!lookup.isDone()) {
-            return false;
-        }
-        addresses = null;
-        nextDnsLookupNanos = now() + DNS_RECHECK_INTERVAL.toNanos();
-        List<InetAddress> found = lookup.join();
-        boolean hasMoved = !found.isEmpty() && !found.contains(present);
-        if (hasMoved) {
-            LOG.info("{} is another server now: its name resolves to {} instead of {}", server, found, present);
-        }
-        return hasMoved;
+        var _ = pending.whenComplete((_, _) -> wakeAt(now()));
+        return true;
+    }
+
+    /** Returns whether the server's address may lead to another server than the last readings came from. Thread-safe. */
+    public boolean isAddressUnconfirmed() {
+        return isAddressUnconfirmed;
     }
 
     /** Returns when the probe loop will next try to connect to its disconnected server. Thread-safe. */
     public long nextLoginNanos() {
         return connectNanos;
+    }
+
+    /** Returns whether the loop pauses after a refused login or a hanging query, even if it is woken. Thread-safe. */
+    public boolean isWaitingAfterRefusal(long nowNanos) {
+        return isRefused && nowNanos < connectNanos;
     }
 
     /**
@@ -351,7 +416,7 @@ public final class ProbeLoop implements Runnable {
      */
     public void wakeAt(long atNanos) {
         wakeAtNanos.accumulateAndGet(atNanos, Math::min);
-        LockSupport.unpark(thread);
+        wakeThread();
     }
 
     /**
@@ -364,7 +429,7 @@ public final class ProbeLoop implements Runnable {
     /** Retries a refused login or query at once, because an operator may have fixed the cause. Thread-safe. */
     public void retryNow() {
         isRetryRequested = true;
-        LockSupport.unpark(thread);
+        wakeThread();
     }
 
     /** Replaces the connection, because the address leads to another server now. Thread-safe. */
@@ -380,7 +445,7 @@ public final class ProbeLoop implements Runnable {
     /** Asks the loop to end. A running probe first finishes or reaches its deadline. Thread-safe. */
     public void close() {
         isOpen = false;
-        LockSupport.unpark(thread);
+        wakeThread();
     }
 
     private long now() {

@@ -31,8 +31,16 @@ public sealed interface ProbeResult {
     /** The outcome of counting a primary's active sessions. */
     sealed interface SessionResult extends ProbeResult {}
 
-    /** A count, which may include one binlog dump thread for each replica of the server. */
-    record ActiveSessions(int count, boolean includesBinlogDumps) implements SessionResult {}
+    /**
+     * A count, which may include one binlog dump thread for each replica of the server.
+     *
+     * @param listedRows the rows that the server has sent for the count, if it has listed all its sessions; otherwise 0
+     */
+    record ActiveSessions(int count, boolean includesBinlogDumps, int listedRows) implements SessionResult {
+        public ActiveSessions(int count, boolean includesBinlogDumps) {
+            this(count, includesBinlogDumps, 0);
+        }
+    }
 
     record UncountedSessions(String error) implements SessionResult {}
 

@@ -8,6 +8,7 @@ import dev.freno.server.config.StoreConfig.ProbeSettings;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,30 +46,11 @@ public final class ProbeSchedule {
     /** Caps computed durations, so that a huge threshold does not overflow into a due time in the past. */
     private static final double LONGEST_NANOS = Duration.ofDays(365).toNanos();
 
-    /**
-     * What clients have requested in a store's recent checks, such as a lower threshold, which may require more
-     * frequent probes. Thread-safe.
-     */
-    @FunctionalInterface
-    public interface RecentClientRequests {
-        /**
-         * Returns the lowest threshold that clients have recently sent with a check, as with {@code /check-read}, for
-         * the store's first metric; infinity if no client has sent one.
-         */
-        double lowestThreshold(long nowNanos);
-
-        /**
-         * Returns whether a client has recently requested the store's load (metric value relative to its threshold).
-         * Bulk jobs use the load to slow down before freno refuses their writes.
-         */
-        default boolean hasClientRequestedLoad(long nowNanos) {
-            return false;
-        }
-    }
-
     private final List<MetricSpec> metrics;
     private final ProbeSettings settings;
-    private final RecentClientRequests demand;
+    /** Returns the lowest threshold that clients have recently sent for the store's first metric, at a given instant. */
+    private final LongToDoubleFunction requestedThreshold;
+
     private final long[] dueNanos;
     /**
      * For each metric, until when its last good reading may be reused ({@code CacheMillis}), even if the server fails
@@ -78,10 +60,10 @@ public final class ProbeSchedule {
 
     private long warmUpEndNanos = Long.MAX_VALUE;
 
-    public ProbeSchedule(List<MetricSpec> metrics, ProbeSettings settings, RecentClientRequests demand) {
+    public ProbeSchedule(List<MetricSpec> metrics, ProbeSettings settings, LongToDoubleFunction requestedThreshold) {
         this.metrics = metrics;
         this.settings = settings;
-        this.demand = demand;
+        this.requestedThreshold = requestedThreshold;
         this.dueNanos = new long[metrics.size()];
         this.cachedUntilNanos = new long[metrics.size()];
         Arrays.fill(dueNanos, Long.MIN_VALUE);
@@ -128,7 +110,7 @@ public final class ProbeSchedule {
      *
      * @param reading null if the probe gave no reading by itself
      * @param intervalNanos the present probe interval
-     * @param hasTrend false for a constant metric, whose probes stay rare even while clients request the store's load
+     * @param needsTrend whether jobs adjust their speed to the lag, so that even a low lag allows no pause
      */
     public void scheduleAfterProbe(
             int metric,
@@ -136,7 +118,7 @@ public final class ProbeSchedule {
             long askedNanos,
             long nowNanos,
             long intervalNanos,
-            boolean hasTrend) {
+            boolean needsTrend) {
         dueNanos[metric] = nextProbeSlotNanos(askedNanos, nowNanos, intervalNanos);
         if (reading == null) {
             return;
@@ -154,8 +136,8 @@ public final class ProbeSchedule {
         long cachedUntil = isBehind
                 ? value.atNanos()
                 : Math.min(value.atNanos() + settings.cache().toNanos(), latest);
-        long soonest =
-                value.atNanos() + (nowNanos >= warmUpEndNanos ? allowedProbePauseNanos(metric, value, hasTrend) : 0);
+        long soonest = value.atNanos()
+                + (nowNanos >= warmUpEndNanos && !needsTrend ? allowedProbePauseNanos(metric, value) : 0);
         dueNanos[metric] = Math.max(dueNanos[metric], Math.max(soonest, cachedUntil));
         if (intervalNanos <= settings.interval().toNanos()) {
             dueNanos[metric] = Math.min(dueNanos[metric], latest);
@@ -171,16 +153,13 @@ public final class ProbeSchedule {
         return askedNanos + intervalNanos * (1 + (nowNanos - askedNanos) / intervalNanos);
     }
 
-    /**
-     * Returns for how long the probes of a replica can pause because its lag is far below the threshold. Returns 0 if
-     * freno needs frequent samples of the lag, because jobs are writing, or a client has requested the store's load.
-     */
-    private long allowedProbePauseNanos(int metric, Value value, boolean hasTrend) {
+    /** Returns for how long the probes of a replica can pause because its lag is far below the threshold. */
+    private long allowedProbePauseNanos(int metric, Value value) {
         MetricSpec spec = metrics.get(metric);
         boolean isFarBelow = lagGrowsNoFasterThanClock(spec, value)
                 && value.value() <= LagTrend.HARMLESS_LAG_FRACTION * lowestThreshold(metric, value.atNanos());
-        boolean needsTrend = hasTrend && demand.hasClientRequestedLoad(value.atNanos());
-        return isFarBelow && !needsTrend
+
+        return isFarBelow
                 ? Math.min(
                         nanosUntilThreshold(metric, value) / PAUSE_DIVISOR,
                         Math.min(settings.maxInterval().toNanos(), spec.freshnessNanos() / PAUSE_DIVISOR))
@@ -217,6 +196,6 @@ public final class ProbeSchedule {
      */
     private double lowestThreshold(int metric, long nowNanos) {
         double own = metrics.get(metric).threshold();
-        return metric == 0 ? Math.min(own, demand.lowestThreshold(nowNanos)) : own;
+        return metric == 0 ? Math.min(own, requestedThreshold.applyAsDouble(nowNanos)) : own;
     }
 }

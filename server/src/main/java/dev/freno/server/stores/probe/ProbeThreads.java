@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Starts one probe thread for each server, and holds the limits and byte counts that these threads share. Thread-safe.
  *
  * <p>A probe is cheaper on a platform thread, but under CPU pressure hundreds of such threads starve the JIT compiler,
- * the threads that answer checks, and lock holders. So beyond 200 servers, virtual threads are used. The primary of
+ * the threads that answer checks, and lock holders. So virtual threads are used for dormant stores, and
+ * for all stores once more than 200 servers are probed continuously. The primary of
  * many replicas keeps a platform thread: queued behind its replicas, it would be probed too late to prove that their
  * lag is low.
  */
@@ -42,28 +43,6 @@ public class ProbeThreads implements AutoCloseable {
     /** The shortest time between two of the node's logins that only test whether an address has moved. */
     private static final long RENEWAL_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** The CPU time to budget for one probe when thousands of servers are probed. */
-    private static final long PROBE_CPU_NANOS = 150_000;
-
-    /**
-     * freno probes less often when the CPU is overloaded, but only if it probes at least this many servers. With fewer
-     * servers, the probes cannot be the cause of the overload.
-     */
-    private static final int MIN_SERVERS_FOR_SLOWDOWN = 100;
-
-    /**
-     * Under CPU pressure, the probe interval is at least this multiple of the average wake-up delay of probe threads.
-     */
-    private static final int WAKE_UP_DELAY_FACTOR = 8;
-
-    private static final int WAKE_UP_DELAY_SAMPLES = 64;
-
-    /**
-     * Upper limit for the probe interval when freno slows its probes because the CPU is overloaded. At this interval,
-     * probes can still show that a lag is below one second.
-     */
-    private static final long LONGEST_NANOS = Duration.ofMillis(400).toNanos();
-
     /**
      * For how long an unresponsive server is presumed to be down. Its replicas report no lag until they time out, by
      * default after a minute ({@code replica_net_timeout}, {@code wal_receiver_timeout}). After that, a firewall
@@ -71,21 +50,28 @@ public class ProbeThreads implements AutoCloseable {
      */
     private static final long PRESUMED_DOWN_NANOS = Duration.ofSeconds(65).toNanos();
 
+    /** First checks of dormant stores may use the slots of this much time at once, which are 60 logins. */
+    private static final long RENEWAL_BURST_NANOS = Duration.ofSeconds(6).toNanos();
+
     private static final int NAME_THREADS = 4;
     private static final int MAX_SILENCES = 10_000;
 
     private final TimeSource moments;
     private final ConnectionBudget connections;
+
+    /** The number of tasks, without the loops that are probed only in rounds. */
     private final AtomicInteger running = new AtomicInteger();
+
     private final AtomicLong connectNanos = new AtomicLong();
     private final AtomicLong retryNanos = new AtomicLong();
     private final AtomicLong renewalNanos = new AtomicLong();
+    private final AtomicLong dormantRenewalNanos = new AtomicLong();
+    private final AtomicLong firstCheckRenewalNanos = new AtomicLong(Long.MIN_VALUE);
     private final SharedByteCounts byteCounts = new SharedByteCounts();
     private final LoginQueue logins = new LoginQueue();
     private final LoginQueue retries = new LoginQueue();
+    private final LoginQueue dormantLogins = new LoginQueue();
     private final Map<InstanceKey, UnresponsivePeriod> unresponsiveServers = new ConcurrentHashMap<>();
-    /** The moving average of how late probe threads wake up. */
-    private volatile long wakeUpDelayNanos;
 
     private final ExecutorService dnsExecutor = Executors.newFixedThreadPool(
             NAME_THREADS, Thread.ofPlatform().daemon().name("freno-names-", 0).factory());
@@ -119,7 +105,11 @@ public class ProbeThreads implements AutoCloseable {
     }
 
     public void start(String name, Runnable task) {
-        start(name, false, task);
+        if (task instanceof ProbeLoop loop && loop.chooseThreadForRounds()) {
+            Thread.ofVirtual().name(name).start(task);
+        } else {
+            start(name, false, task);
+        }
     }
 
     /**
@@ -140,29 +130,6 @@ public class ProbeThreads implements AutoCloseable {
     }
 
     /**
-     * Returns the shortest allowed interval between two probes of a server. It grows with the number of servers and
-     * with CPU pressure, so that probes cannot use up all CPU.
-     */
-    long minProbeIntervalNanos() {
-        int servers = running.get();
-        long cpuPressureNanos = servers < MIN_SERVERS_FOR_SLOWDOWN
-                ? 0
-                : Math.min(WAKE_UP_DELAY_FACTOR * wakeUpDelayNanos, LONGEST_NANOS);
-        return Math.max(servers * PROBE_CPU_NANOS, cpuPressureNanos);
-    }
-
-    /**
-     * Records by how much a probe thread woke up late. This delay measures CPU pressure, and lengthens the probe
-     * intervals.
-     */
-    void recordSchedulingDelay(long byNanos) {
-        // This update of the average is not atomic. Losing one is harmless, because concurrent threads measure about
-        // the same delay.
-        long before = wakeUpDelayNanos;
-        wakeUpDelayNanos = before + (Math.min(byNanos, LONGEST_NANOS) - before) / WAKE_UP_DELAY_SAMPLES;
-    }
-
-    /**
      * Reserves the next slot in the rate limit for connection attempts, and returns its instant.
      *
      * @param isRetry whether the server's last attempt failed
@@ -173,18 +140,32 @@ public class ProbeThreads implements AutoCloseable {
         return (isRetry ? retryNanos : connectNanos).accumulateAndGet(now, (last, at) -> Math.max(last + step, at));
     }
 
-    /** Reserves the next slot for a login of a {@link MovedAddressDetector}, and returns its instant. */
-    long reserveRenewalSlot() {
-        return renewalNanos.accumulateAndGet(moments.now().nanos(), (last, at) -> Math.max(last + RENEWAL_NANOS, at));
+    /**
+     * Reserves the next slot for a login of a {@link MovedAddressDetector}, and returns its instant.
+     *
+     * @param isDormant dormant stores queue separately, so that a thousand of them do not delay an asked store
+     */
+    long reserveRenewalSlot(boolean isDormant) {
+        return (isDormant ? dormantRenewalNanos : renewalNanos)
+                .accumulateAndGet(moments.now().nanos(), (last, at) -> Math.max(last + RENEWAL_NANOS, at));
+    }
+
+    /** Returns whether a {@link MovedAddressDetector} may log in at once, because a check waits for its result. */
+    boolean tryTakeRenewalForFirstCheck() {
+        long now = moments.now().nanos();
+        return now
+                > firstCheckRenewalNanos.getAndUpdate(
+                        last -> now > last ? Math.max(last, now - RENEWAL_BURST_NANOS) + RENEWAL_NANOS : last);
     }
 
     /**
      * Returns the queue in which a probe loop waits for its turn to log in, once its TCP connection is open.
      *
      * @param isRetry whether the last attempt failed; retries queue separately, so that hanging servers delay no others
+     * @param isDormant whether the store is dormant; those stores queue separately, so that they delay no asked store
      */
-    LoginQueue loginQueue(boolean isRetry) {
-        return isRetry ? retries : logins;
+    LoginQueue loginQueue(boolean isRetry, boolean isDormant) {
+        return isDormant ? dormantLogins : isRetry ? retries : logins;
     }
 
     /**

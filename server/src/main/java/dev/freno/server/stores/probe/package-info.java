@@ -10,7 +10,7 @@
  * times without replicas, and twice if freno logs in to none. A replica is probed at the fast rate while its lag is
  * above a fifth of the threshold, while jobs write to a store with {@code Foresight},
  * and for ten seconds after a check has requested the load,
- * by {@code GET} or {@code ?load}. With hundreds of hosts, the intervals are longer. A MySQL replica without GTID
+ * by {@code GET} or {@code ?load}. The package {@code schedule} has these intervals, and lengthens them for hundreds of hosts. A MySQL replica without GTID
  * auto-positioning, or with a permanent gap in its GTID set, needs {@code SHOW REPLICA STATUS} in every probe.
  * {@code SHOW REPLICAS} warns of unlisted replicas every 10 s.
  *

@@ -12,8 +12,10 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.EventPublisher;
 import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.LastRound;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.HostFailureTracker.HostMetric;
+import dev.freno.server.stores.schedule.ProbeDelay;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,9 +80,9 @@ public final class StoreHealthTracker {
         lastState = null;
     }
 
-    public void resetWhenStoreIsIdle() {
-        refusals.resetWhenStoreIsIdle();
-        live.setWriteRefusalPeriod(refusals.refusalPeriod());
+    /** Returns whether an event is waiting for its time, so that {@link #trackWriteRefusals} must be called again. */
+    public boolean hasPendingEvent() {
+        return refusals.nextEventDueNanos() != Long.MAX_VALUE;
     }
 
     /** Passes the store's new set of hosts to the listener, and forgets the failures of removed hosts. */
@@ -105,13 +107,17 @@ public final class StoreHealthTracker {
      * Evaluates the store as a check would, and records the result. Cheap if the state has not changed.
      *
      * @param isLeader whether this node is the leader, which alone publishes the start of a refusal
+     * @param delay by how much the node's probes are late
      */
-    public void trackWriteRefusals(boolean isLeader, Moment now) {
-        StoreState state = live.state();
-        // Old probe results are normal if no client has checked the store recently, or if this node has just become the
-        // leader. A check then waits for a new probe instead of being refused, so do not record a refusal.
-        boolean isAwaited =
-                live.isDormant() || (isLeader && live.onDemandProbing().mayBeStaleFromSlowProbing());
+    public void trackWriteRefusals(boolean isLeader, ProbeDelay delay, Moment now) {
+        LastRound lastRound = live.lastRound();
+        if (lastRound != null && lastRound.end() == null) {
+            return;
+        }
+        StoreState state = lastRound == null ? live.state() : lastRound.state();
+        // Old probe results are normal if this node has just become the leader. A check then waits for a new probe
+        // instead of being refused, so do not record a refusal.
+        boolean isAwaited = isLeader && lastRound == null && live.rounds().mayBeStaleFromStandby();
         boolean isUnchanged = state.equals(lastState) && isAwaited == wasAwaited && now.nanos() < expiresAtNanos;
         if (!isServed || (isUnchanged && now.nanos() < refusals.nextEventDueNanos())) {
             return;
@@ -120,17 +126,19 @@ public final class StoreHealthTracker {
         wasAwaited = isAwaited;
         long unprovenNanos = state.mayExceedThresholdAtNanos();
         expiresAtNanos = now.nanos() < unprovenNanos ? unprovenNanos : Long.MAX_VALUE;
-        CheckVerdict.MetricsVerdict verdict = evaluateStore(now);
+        CheckVerdict.MetricsVerdict verdict = evaluateStore(state, now);
         MetricCheckResult decisive = verdict.decisive();
-        ReadingExplanation outage = findPrimaryOutage(decisive);
+        boolean isCausedByDelay = live.delayBehindRefusal(delay, now.nanos()).explainsRefusal(config.spec(), decisive);
+        ReadingExplanation outage = isCausedByDelay ? null : findPrimaryOutage(decisive);
         live.setLostPrimary(outage == null ? null : outage.lostPrimary());
         if (!isAwaited) {
-            String primaryProblem =
-                    decisive.isAboutCapacity() ? live.sessionCountProblem() : Objects.toString(outage, null);
+            String primaryProblem = decisive.isAboutCapacity()
+                    ? live.sessionCountProblem()
+                    : Objects.toString(isCausedByDelay ? delay.toExplanation() : outage, null);
             refusals.recordCheckResult(config.spec(), decisive, primaryProblem, isLeader, now.nanos());
             live.setWriteRefusalPeriod(refusals.refusalPeriod());
         }
-        listener.onMetricResults(dropStaleResultsOfIdleStore(verdict.findings()));
+        listener.onMetricResults(verdict.findings());
     }
 
     /** Returns the note of a lag that exceeds the threshold while the replica's primary cannot be probed; otherwise null. */
@@ -143,25 +151,14 @@ public final class StoreHealthTracker {
     }
 
     /**
-     * Computes the result that a check of the store would get now. A follower node and a dormant store probe slowly on
+     * Computes the result that a check of the store would get now. A follower node probes slowly on
      * purpose. Until fresh readings have arrived after such slow probing, readings that are too old are evaluated as of
      * the last moment at which they were valid, so their age causes no refusal.
      */
-    private CheckVerdict.MetricsVerdict evaluateStore(Moment now) {
-        StoreState state = live.state();
+    private CheckVerdict.MetricsVerdict evaluateStore(StoreState state, Moment now) {
         long provenNanos = state.mayExceedThresholdAtNanos() - 1;
-        boolean isTooOld = live.onDemandProbing().mayBeStaleFromSlowProbing() && now.nanos() > provenNanos;
+        boolean isTooOld = live.rounds().mayBeStaleFromStandby() && now.nanos() > provenNanos;
         return Checker.evaluateStore(state, isTooOld ? new Moment(provenNanos, now.epochMillis()) : now);
-    }
-
-    /**
-     * Drops all metric results of a store that is probed rarely because no client checks it, if any result is stale.
-     * Stale results are expected for such a store, and are not a failure.
-     */
-    private List<MetricCheckResult> dropStaleResultsOfIdleStore(List<MetricCheckResult> findings) {
-        return live.isDormant() && findings.stream().anyMatch(finding -> finding.reason() == CheckReason.STALE)
-                ? List.of()
-                : findings;
     }
 
     /** Returns, for each metric, the failing hosts and the start of each failure. */

@@ -8,14 +8,12 @@ import dev.freno.core.check.StoreState;
 import dev.freno.core.reading.HostReading;
 import dev.freno.core.reading.HostStatus;
 import dev.freno.core.reading.KnownProblem;
-import dev.freno.core.reading.MetricAggregate;
 import dev.freno.core.reading.MetricAggregator;
 import dev.freno.core.reading.MetricReading;
 import dev.freno.core.reading.ReadingExplanation;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
-import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.sources.LogicalSlots;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
@@ -23,7 +21,6 @@ import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
 import dev.freno.server.topology.ReplicationSituation;
 import dev.freno.server.topology.TopologyDiagnosis;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of everything that a node has recorded about one store.
  *
  * @param hosts the readings of each metric, in the order of the metrics and sorted by host
+ * @param dormancy null unless the store is dormant. The state and the readings are then those of its last round of probes
  * @param notes the information that features add
  * @param required the states of the stores that this store requires, directly or indirectly
  * @param unhealthyElsewhere the stores that another leader of the share domain reports as unhealthy
@@ -49,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public record StoreReport(
         StoreState state,
         List<List<HostReading>> hosts,
-        boolean dormant,
+        @Nullable Dormancy dormancy,
         DiscoveryStatus inventory,
         List<StoreReportNote> notes,
         Map<StoreKey, StoreState> required,
@@ -59,7 +57,9 @@ public record StoreReport(
         @Nullable String unlistedReplicasWarning,
         @Nullable TopologyDiagnosis diagnosis,
         Set<InstanceKey> replicationSources) {
-    private static final long NEVER_STALE = Long.MAX_VALUE / 2;
+
+    /** The time at which the last round of probes ended, which is null before the first round. */
+    public record Dormancy(@Nullable Moment probedAt) {}
 
     public StoreReport {
         hosts = List.copyOf(hosts);
@@ -80,7 +80,7 @@ public record StoreReport(
         this(
                 state,
                 hosts,
-                dormant,
+                dormant ? new Dormancy(null) : null,
                 inventory,
                 notes,
                 required,
@@ -97,7 +97,7 @@ public record StoreReport(
         return new StoreReport(
                 state,
                 hosts,
-                dormant,
+                dormancy,
                 inventory,
                 notes,
                 required,
@@ -113,7 +113,7 @@ public record StoreReport(
         return new StoreReport(
                 state,
                 hosts,
-                dormant,
+                dormancy,
                 inventory,
                 latest,
                 required,
@@ -135,7 +135,7 @@ public record StoreReport(
         return new StoreReport(
                 state,
                 hosts,
-                dormant,
+                dormancy,
                 inventory,
                 notes,
                 others,
@@ -147,48 +147,13 @@ public record StoreReport(
                 replicationSources);
     }
 
-    /**
-     * Returns a copy of this report in which the last probe results count as fresh. Used for a store that is probed
-     * rarely because no client checks it, where old results are not a failure.
-     */
-    public StoreReport withLastKnownValues(Moment now) {
-        if (!dormant) {
-            return this;
-        }
-        StoreSpec spec = state.spec();
-        List<MetricAggregate> aggregates = new ArrayList<>();
-        for (MetricSpec metric : spec.metrics()) {
-            List<HostReading> readings = hosts.get(aggregates.size());
-            MetricAggregate latest = MetricAggregator.aggregate(
-                            readings, spec.ignoreRules(metric), NEVER_STALE, now.nanos())
-                    .aggregate();
-            // Leave out the trend of each metric. With a trend, the lag would be extrapolated from the old readings to
-            // now.
-            aggregates.add(
-                    latest instanceof MetricAggregate.HighestValue found
-                            ? new MetricAggregate.HighestValue(
-                                    found.value(), found.host(), found.atNanos(), found.staleAfterNanos())
-                            : latest);
-        }
-        return new StoreReport(
-                new StoreState(
-                        spec,
-                        aggregates,
-                        state.readOnlyPrimary(),
-                        state.recovering(),
-                        state.backlogs(),
-                        state.sessions()),
-                hosts,
-                true,
-                inventory,
-                notes,
-                required,
-                unhealthyElsewhere,
-                failingSinceNanos,
-                refusal,
-                unlistedReplicasWarning,
-                diagnosis,
-                replicationSources);
+    public boolean dormant() {
+        return dormancy != null;
+    }
+
+    /** Returns the instant at which the readings are judged: the end of a dormant store's last round, or else the present. */
+    public Moment readingsAsOf(Moment now) {
+        return dormancy == null || dormancy.probedAt() == null ? now : dormancy.probedAt();
     }
 
     /** Evaluates the store as a check would now, ignoring leadership and rules. */
@@ -202,9 +167,13 @@ public record StoreReport(
      */
     public List<HostReading> hosts(MetricSpec metric, Moment now) {
         List<HostReading> readings = hosts.get(state.spec().metrics().indexOf(metric));
-        long freshness = dormant ? NEVER_STALE : metric.freshnessNanos();
+
         Set<InstanceKey> ignored = MetricAggregator.findIgnoredHosts(
-                readings, state.spec().ignoreRules(metric), metric.threshold(), freshness, now.nanos());
+                readings,
+                state.spec().ignoreRules(metric),
+                metric.threshold(),
+                metric.freshnessNanos(),
+                readingsAsOf(now).nanos());
         return ignored.isEmpty()
                 ? readings
                 : readings.stream()

@@ -108,16 +108,6 @@ final class WriteRefusalTracker {
     }
 
     /**
-     * Stops timing a store's refusal of writes when probing slows down because no client checks the store. If an event
-     * has reported the start of the refusal, the end event is still published once the store allows writes.
-     */
-    void resetWhenStoreIsIdle() {
-        refusal = WriteRefusalPeriod.NONE;
-        allowedSinceNanos = NEVER;
-        firstReadingsDeadlineNanos = NEVER;
-    }
-
-    /**
      * Causes the event for an ongoing refusal of writes to be published again, after a change of leader or a renaming
      * of the store.
      */

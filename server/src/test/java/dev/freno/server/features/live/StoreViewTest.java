@@ -265,11 +265,12 @@ class StoreViewTest {
                 HostIgnoreRules.NONE));
         store.setHosts(List.of(HOST, other), NOW);
         store.recordReading(HOST, 0, MetricReading.ofMeasurement(0.2, 0), NOW);
-        store.recordReading(other, 0, MetricReading.ofMeasurement(0.1, 500), NOW);
+        store.recordReading(other, 0, MetricReading.ofMeasurement(0.1, 5), NOW);
         StoreReport report = store.report(new DiscoveryStatus("static list", 1, 0L, null, null));
         assertThat(shown(report).getString("Reason")).isEqualTo("STALE");
-        JsonFields shown =
-                shown(new StoreReport(report.state(), report.hosts(), true, report.inventory(), List.of(), Map.of()));
+        store.becomeDormant(new Moment(5, 1_234));
+        JsonFields shown = shown(store.report(report.inventory()));
+        assertThat(shown.getLong("ProbedAt")).isEqualTo(1_234);
         assertThat(shown.getString("Reason")).isEqualTo("OK");
         assertThat(shown.getNumber("Value")).isEqualTo(0.2);
     }
@@ -327,7 +328,7 @@ class StoreViewTest {
         JsonFields shown = shown(new StoreReport(
                 report.state(),
                 report.hosts(),
-                false,
+                null,
                 report.inventory(),
                 List.of(),
                 Map.of(),

@@ -82,23 +82,19 @@ class ScrapedStoresTest {
                 .allMatch(line -> line.contains("store=\"mysql/ok\""));
     }
 
-    /**
-     * The values of a dormant store are stale only because no client checks it, and a check would wait for new ones.
-     */
+    /** Regression: a dormant store had no value and no verdict, so no alert could fire for it. */
     @Test
-    void dormantStoreIsNotExportedAsRefusingWrites() throws IOException {
-        node.moments.advance(Duration.ofHours(1));
-        assertThat(node.stores.dormancy.becomeDormantIfIdle(node.moments.now().nanos()))
-                .isTrue();
+    void dormantStoreExportsItsLastRoundWithTheAge() throws IOException {
+        assertThat(node.stores.ok.becomeDormant(node.moments.now())).isTrue();
+        node.moments.advance(Duration.ofMinutes(1));
 
-        assertThat(scraped("freno_store_refuses{")).noneMatch(line -> line.contains("mysql/ok"));
+        assertThat(scraped("freno_store_refuses{"))
+                .contains("freno_store_refuses{reason=\"OK\",store=\"mysql/ok\"} 0.0");
         assertThat(scraped("freno_store_value{"))
-                .contains("freno_store_value{metric=\"default\",store=\"mysql/ok\"} NaN");
-
-        // The primary of a dormant store is probed so rarely that the measured lag is too high.
-        Moment now = node.moments.now();
-        node.stores.ok.recordReading(TestStores.HOST, 0, MetricReading.ofMeasurement(7, now.nanos()), now);
-        assertThat(scraped("freno_store_refuses{")).noneMatch(line -> line.contains("mysql/ok"));
+                .contains("freno_store_value{metric=\"default\",store=\"mysql/ok\"} 0.3");
+        assertThat(scraped("freno_host_value{")).anyMatch(line -> line.endsWith("store=\"mysql/ok\"} 0.3"));
+        assertThat(scraped("freno_store_round_age_seconds{"))
+                .containsExactly("freno_store_round_age_seconds{store=\"mysql/ok\"} 60.0");
     }
 
     @Test

@@ -280,7 +280,7 @@ class WebhooksTest {
         return new StoreReport(
                 StoreState.withoutReadings(new StoreSpec(MAIN1, metrics, HostIgnoreRules.NONE)),
                 List.of(),
-                isDormant,
+                isDormant ? new StoreReport.Dormancy(null) : null,
                 new DiscoveryStatus("static list", 1, 0L, null, null),
                 List.of(),
                 Map.of(),
@@ -294,17 +294,12 @@ class WebhooksTest {
                 Set.of());
     }
 
-    /** Regression: a store that recovered while no client checked it was reported as refusing writes. */
+    /** The rounds of a dormant store publish the end of a refusal, so the time until then counts. */
     @Test
-    void timeWhileAStoreIsDormantDoesNotCountTowardsTheReportDelay() {
+    void refusalOfADormantStoreIsReportedAfterTheDelay() {
+        reports.put(MAIN1, report(true, null));
         publishEvent(refuses(MAIN1));
         awaitEventsProcessed();
-        seconds.addAndGet(100);
-        reports.put(MAIN1, report(true, null));
-        awaitEventsProcessed();
-        seconds.addAndGet(10_000);
-        awaitEventsProcessed();
-        reports.put(MAIN1, report(false, null));
         seconds.addAndGet(299);
         awaitEventsProcessed();
         assertThat(messages).isEmpty();

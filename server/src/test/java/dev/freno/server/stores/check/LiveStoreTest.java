@@ -14,6 +14,7 @@ import dev.freno.core.store.MetricUnitKind;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -96,14 +97,13 @@ final class LiveStoreTest {
         List<InstanceKey> hosts = IntStream.range(0, 200)
                 .mapToObj(i -> new InstanceKey("h" + i, 3306))
                 .toList();
-        OnDemandProbing dormancy =
-                new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
+
         LiveStore many = new LiveStore(
                 new StoreSpec(
                         new StoreKey("mysql", "main"),
                         List.of(new MetricSpec("default", 5, FRESHNESS)),
                         HostIgnoreRules.NONE),
-                dormancy);
+                Duration.ofSeconds(60));
         many.setHosts(hosts, at(0));
         hosts.forEach(host -> many.recordReading(host, 0, new MetricReading.Value(1, 1), at(1)));
         many.reaggregateIfReadingsExpired(at(many.nextAggregationDueNanos()));
@@ -112,11 +112,11 @@ final class LiveStoreTest {
                 .isInstanceOf(MetricAggregate.HighestValue.class);
 
         long now = 2 * IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
-        assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
+        assertThat(many.becomeDormant(at(now))).isTrue();
         many.reaggregateIfReadingsExpired(at(now));
         assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.Failed.class);
         assertThat(many.needsNewReadings(null, now)).isTrue();
-        CompletableFuture<Void> waiting = dormancy.awaitNewReadings().toCompletableFuture();
+        CompletableFuture<Void> waiting = many.rounds().awaitNewReadings().toCompletableFuture();
         hosts.forEach(host -> many.recordReading(host, 0, new MetricReading.Value(1, now), at(now)));
         assertThat(waiting).isDone();
         assertThat(many.state().aggregates().getFirst()).isInstanceOf(MetricAggregate.HighestValue.class);
@@ -406,16 +406,17 @@ final class LiveStoreTest {
 
     @Test
     void aggregationIsDueImmediatelyWhenACheckWakesTheStore() {
-        OnDemandProbing dormancy =
-                new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
+
         MetricSpec metric = new MetricSpec("default", 5, FRESHNESS);
         LiveStore sleeping = new LiveStore(
-                new StoreSpec(new StoreKey("mysql", "main"), List.of(metric), HostIgnoreRules.NONE), dormancy);
+                new StoreSpec(new StoreKey("mysql", "main"), List.of(metric), HostIgnoreRules.NONE),
+                Duration.ofSeconds(60));
         long now = 2 * IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
-        assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
+        assertThat(sleeping.becomeDormant(at(now))).isTrue();
         assertThat(sleeping.nextAggregationDueNanos()).isEqualTo(Long.MAX_VALUE);
         assertThat(sleeping.needsNewReadings(null, now)).isTrue();
         assertThat(sleeping.nextAggregationDueNanos()).isEqualTo(Long.MIN_VALUE);
+        sleeping.setHosts(List.of(), at(now));
         sleeping.reaggregateIfReadingsExpired(at(now));
         assertThat(sleeping.nextAggregationDueNanos()).isEqualTo(Long.MAX_VALUE);
     }
@@ -423,19 +424,19 @@ final class LiveStoreTest {
     /** The store has two metrics, and the last host's reading of the second metric arrives later than the others. */
     @Test
     void waitingChecksAreReleasedOnceEveryCountedHostHasFreshReadings() {
-        OnDemandProbing dormancy =
-                new OnDemandProbing(IdleStoreSettings.DEFAULT_IDLE_TIMEOUT, Duration.ofSeconds(60), 0);
+
         MetricSpec lag = new MetricSpec("lag", 5, FRESHNESS);
         MetricSpec load = new MetricSpec("load", 5, FRESHNESS);
         LiveStore sleeping = new LiveStore(
-                new StoreSpec(new StoreKey("mysql", "main"), List.of(lag, load), HostIgnoreRules.NONE), dormancy);
+                new StoreSpec(new StoreKey("mysql", "main"), List.of(lag, load), HostIgnoreRules.NONE),
+                Duration.ofSeconds(60));
         long now = 2 * IdleStoreSettings.DEFAULT_IDLE_TIMEOUT.toNanos();
         sleeping.updateHostStatuses((metric, host) -> host.equals(B) ? HostStatus.SKIPPED : HostStatus.COUNTED, at(0));
         sleeping.setHosts(List.of(A, B, C), at(0));
-        assertThat(dormancy.becomeDormantIfIdle(now)).isTrue();
+        assertThat(sleeping.becomeDormant(at(now))).isTrue();
         assertThat(sleeping.isDormant()).isTrue();
         assertThat(sleeping.needsNewReadings(null, now)).isTrue();
-        CompletableFuture<Void> waiting = dormancy.awaitNewReadings().toCompletableFuture();
+        CompletableFuture<Void> waiting = sleeping.rounds().awaitNewReadings().toCompletableFuture();
         sleeping.recordReading(A, 0, new MetricReading.Value(1, now), at(now));
         sleeping.recordReading(A, 1, new MetricReading.Value(1, now - 1), at(now));
         sleeping.recordReading(C, 0, new MetricReading.Failure(ProbeFailureKind.CONNECT, "", now), at(now));
@@ -453,18 +454,16 @@ final class LiveStoreTest {
     @Test
     void newLeaderWaitsForFreshReadingsIfAnyHostReportsItsOwnLag() {
         for (boolean jumps : List.of(false, true)) {
-            OnDemandProbing readings = new OnDemandProbing();
-            LiveStore store = new LiveStore(
-                    new StoreSpec(
-                            new StoreKey("mysql", "main"),
-                            List.of(new MetricSpec("lag", 2, 60_000_000_000L, MetricUnitKind.AGE, false)),
-                            HostIgnoreRules.NONE),
-                    readings);
+
+            LiveStore store = new LiveStore(new StoreSpec(
+                    new StoreKey("mysql", "main"),
+                    List.of(new MetricSpec("lag", 2, 60_000_000_000L, MetricUnitKind.AGE, false)),
+                    HostIgnoreRules.NONE));
             store.setHosts(List.of(A, B), at(0));
             store.recordReading(A, 0, new MetricReading.Value(0, 0), at(0));
             store.recordReading(B, 0, new MetricReading.Value(0, 0, jumps, null), at(0));
-            readings.onBecameFollower();
-            readings.onBecameLeader(1_000_000_000);
+            store.rounds().onBecameFollower();
+            store.rounds().onBecameLeader(Duration.ofSeconds(1), 1_000_000_000);
             assertThat(store.needsNewReadings(null, 1_000_000_000)).isEqualTo(jumps);
             assertThat(store.needsNewReadings(1.5, 1_000_000_000)).isEqualTo(jumps);
         }

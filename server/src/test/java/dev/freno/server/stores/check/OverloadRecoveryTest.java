@@ -20,18 +20,16 @@ class OverloadRecoveryTest {
     private static final long SECOND = 1_000_000_000;
     private static final long FRESHNESS = 1_500_000_000;
 
-    private LiveStore live = store(new OnDemandProbing());
+    private LiveStore live = store();
     private long second = 100;
 
-    private static LiveStore store(OnDemandProbing dormancy) {
-        LiveStore store = new LiveStore(
-                new StoreSpec(
-                        new StoreKey("mysql", "main"),
-                        List.of(new MetricSpec("default", 5, FRESHNESS)),
-                        HostIgnoreRules.NONE,
-                        0,
-                        new StoreSpec.CheckPolicy(List.of(), new StoreSpec.RecoveryPeriod(3, 3 * SECOND), false)),
-                dormancy);
+    private static LiveStore store() {
+        LiveStore store = new LiveStore(new StoreSpec(
+                new StoreKey("mysql", "main"),
+                List.of(new MetricSpec("default", 5, FRESHNESS)),
+                HostIgnoreRules.NONE,
+                0,
+                new StoreSpec.CheckPolicy(List.of(), new StoreSpec.RecoveryPeriod(3, 3 * SECOND), false)));
         store.setHosts(List.of(HOST), new Moment(0, 0));
         return store;
     }
@@ -109,12 +107,12 @@ class OverloadRecoveryTest {
     @Test
     void recoveryProgressesOnAFollowerDespiteRareReadings() {
         isHeldAfter(6, 1);
-        live.onDemandProbing().onBecameFollower();
+        live.rounds().onBecameFollower();
         nothingForSeconds(2);
         assertThat(live.state().recovering()).isTrue();
         assertThat(isHeldAfter(1)).isFalse();
         nothingForSeconds(5);
-        live.onDemandProbing().onBecameLeader(now().nanos());
+        live.rounds().onBecameLeader(Duration.ofSeconds(1), now().nanos());
         assertThat(isHeldAfter(1))
                 .as("a value that was old for no other reason")
                 .isFalse();
@@ -122,11 +120,10 @@ class OverloadRecoveryTest {
 
     @Test
     void staleReadingsOfADormantStoreStartNoRecoveryPeriod() {
-        OnDemandProbing dormancy = new OnDemandProbing(Duration.ofSeconds(1), Duration.ofSeconds(1), now().nanos());
-        live = store(dormancy);
+
         isHeldAfter(1);
         second += 10;
-        assertThat(dormancy.becomeDormantIfIdle(now().nanos())).isTrue();
+        assertThat(live.becomeDormant(now())).isTrue();
         nothingForSeconds(10);
         assertThat(live.state().recovering()).isFalse();
     }
@@ -135,7 +132,7 @@ class OverloadRecoveryTest {
     void recoveryPeriodContinuesAcrossAReload() {
         isHeldAfter(6, 1, 1);
         LiveStore before = live;
-        live = store(new OnDemandProbing());
+        live = store();
         isHeldAfter(1);
         live.inheritStateOnReload(before);
         assertThat(live.state().recovering()).isTrue();

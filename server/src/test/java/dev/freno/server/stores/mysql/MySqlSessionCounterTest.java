@@ -103,7 +103,7 @@ class MySqlSessionCounterTest {
         answers.put("innodb_trx", EMOJI_ERROR);
         addSessions(3, "shop", "Query", 0, "update", "insert into comments values ('\uD83D\uDC4D')");
 
-        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(3, false));
+        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(3, false, 4));
         assertBusy(3);
         assertBusy(3);
         assertThat(server.queries())
@@ -135,7 +135,7 @@ class MySqlSessionCounterTest {
         addSessions(MySqlSettings.MAX_ANSWER_BYTES / 40, "shop", "Sleep", 60, "", null);
         addSessions(2, "shop", "Execute", 0, "executing", "select * from orders");
 
-        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(2, false));
+        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(2, false, 13_110));
     }
 
     @Test
@@ -157,7 +157,7 @@ class MySqlSessionCounterTest {
         answers.put("information_schema.processlist", new Answer.Rows(COLUMNS, List.copyOf(processList)));
         processList.removeLast();
 
-        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(3, false));
+        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(3, false, 3));
         assertBusy(3);
     }
 
@@ -183,7 +183,7 @@ class MySqlSessionCounterTest {
     void lockWaitsAreNeverBusy(String state, int seconds, int active) throws ServerException {
         addSessions(1, "shop", "Query", seconds, state, "select 1");
 
-        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(active, false));
+        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(active, false, 2));
         assertBusy(0);
     }
 
@@ -193,7 +193,7 @@ class MySqlSessionCounterTest {
         addSessions(1, "shop", "Query", 0, state, "select * from orders");
         addSessions(2, "shop", "Query", 1, state, "select * from orders");
 
-        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(1, false));
+        assertThat(session.countActiveSessions()).isEqualTo(new ActiveSessions(1, false, 4));
     }
 
     /** Regression: eight idle parallel appliers filled a capacity of 8. */

@@ -24,10 +24,13 @@ import dev.freno.server.counters.HostHealthCheckMeters;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.RunningStores;
+import dev.freno.server.stores.StoreServices;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.probe.ProbeObserver;
 import dev.freno.server.stores.probe.ProbeThreads;
 import dev.freno.server.stores.report.StoreListener;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
+import dev.freno.server.stores.schedule.ProbeBudget;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,8 +106,9 @@ final class ProbedStore implements AutoCloseable {
         store = new RunningStore(
                 config,
                 live,
-                new RunningStore.SharedServices(
+                new StoreServices(
                         threads,
+                        new ProbeBudget(IdleStoreSettings.DEFAULT),
                         new CountingObserver(),
                         new HostHealthCheckMeters(),
                         fetcher,

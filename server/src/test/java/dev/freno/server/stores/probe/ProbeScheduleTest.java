@@ -26,22 +26,12 @@ class ProbeScheduleTest {
         MetricSpec metric = new MetricSpec("default", 1, LATER, measure, foresight);
         ProbeSettings settings = new ProbeSettings(
                 Duration.ofNanos(INTERVAL), Duration.ofMillis(500), cache, Duration.ofSeconds(1), Duration.ZERO);
-        return new ProbeSchedule(List.of(metric), settings, new ProbeSchedule.RecentClientRequests() {
-            @Override
-            public double lowestThreshold(long nowNanos) {
-                return lowestAsked;
-            }
-
-            @Override
-            public boolean hasClientRequestedLoad(long nowNanos) {
-                return isLoadRequested;
-            }
-        });
+        return new ProbeSchedule(List.of(metric), settings, _ -> lowestAsked);
     }
 
     /** Returns the delay until the next probe, after a probe that returned this value immediately. */
     private long waits(double value, long atNanos) {
-        schedule.scheduleAfterProbe(0, new Value(value, atNanos), atNanos, atNanos, INTERVAL, true);
+        schedule.scheduleAfterProbe(0, new Value(value, atNanos), atNanos, atNanos, INTERVAL, isLoadRequested);
         return schedule.nextProbeDueNanos(0) - atNanos;
     }
 
@@ -90,8 +80,8 @@ class ProbeScheduleTest {
         assertThat(settledWaits(0)).isEqualTo(INTERVAL);
 
         schedule = schedule(MetricUnitKind.AGE, false, Duration.ZERO);
-        schedule.scheduleAfterProbe(0, new Value(0, 0), 0, 0, INTERVAL, true);
-        schedule.scheduleAfterProbe(0, new Value(0, LATER, true, null), LATER, LATER, INTERVAL, true);
+        schedule.scheduleAfterProbe(0, new Value(0, 0), 0, 0, INTERVAL, false);
+        schedule.scheduleAfterProbe(0, new Value(0, LATER, true, null), LATER, LATER, INTERVAL, false);
         assertThat(schedule.nextProbeDueNanos(0) - LATER).as("what may jump").isEqualTo(INTERVAL);
     }
 
@@ -103,7 +93,7 @@ class ProbeScheduleTest {
 
     @Test
     void slowProbeSkipsMissedIntervalsAndStaysOnSchedule() {
-        schedule.scheduleAfterProbe(0, new Value(0.5, 0), 0, 120 * MILLI, INTERVAL, true);
+        schedule.scheduleAfterProbe(0, new Value(0.5, 0), 0, 120 * MILLI, INTERVAL, false);
         assertThat(schedule.nextProbeDueNanos(0)).isEqualTo(3 * INTERVAL);
     }
 
@@ -114,7 +104,7 @@ class ProbeScheduleTest {
         schedule.probeAt(0);
         assertThat(schedule.nextProbeDueNanos(0)).isEqualTo(LATER + 2_000 * MILLI);
         assertThat(schedule.isReadingCached(0, LATER)).isTrue();
-        schedule.scheduleAfterProbe(0, new Failure(ProbeFailureKind.QUERY, "", LATER), LATER, LATER, INTERVAL, true);
+        schedule.scheduleAfterProbe(0, new Failure(ProbeFailureKind.QUERY, "", LATER), LATER, LATER, INTERVAL, false);
         assertThat(schedule.nextProbeDueNanos(0) - LATER).isEqualTo(INTERVAL);
         assertThat(schedule.isReadingCached(0, LATER)).isFalse();
     }
@@ -137,7 +127,7 @@ class ProbeScheduleTest {
         assertThat(schedule.isReadingCached(0, 674 * MILLI)).isTrue();
         assertThat(schedule.isReadingCached(0, 675 * MILLI)).isFalse();
 
-        schedule.scheduleAfterProbe(0, new Value(0.1, LATER), LATER, LATER, 20 * INTERVAL, true);
+        schedule.scheduleAfterProbe(0, new Value(0.1, LATER), LATER, LATER, 20 * INTERVAL, false);
         assertThat(schedule.nextProbeDueNanos(0) - LATER).as("on standby").isEqualTo(1_000 * MILLI);
         schedule.probeAt(LATER + 10 * MILLI);
         assertThat(schedule.nextProbeDueNanos(0) - LATER).as("when it leads").isEqualTo(675 * MILLI);

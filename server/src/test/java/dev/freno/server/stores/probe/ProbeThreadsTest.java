@@ -15,43 +15,6 @@ import org.junit.jupiter.api.Test;
 class ProbeThreadsTest {
     private static final long MILLI = Duration.ofMillis(1).toNanos();
 
-    private static void wake(ProbeThreads threads, long byNanos) {
-        for (int i = 0; i < 1_000; i++) {
-            threads.recordSchedulingDelay(byNanos);
-        }
-    }
-
-    /**
-     * Regression: with a thousand stores on two cores, servers whose probes were late were probed even more often, and
-     * never recovered.
-     */
-    @Test
-    void minimumProbeIntervalGrowsWhileManyProbeThreadsWakeLate() {
-        CountDownLatch end = new CountDownLatch(1);
-        try (ProbeThreads threads = new ProbeThreads(() -> new Moment(0, 0))) {
-            wake(threads, 30 * MILLI);
-            assertThat(threads.minProbeIntervalNanos()).as("of no server").isZero();
-            for (int i = 0; i < 100; i++) {
-                threads.start("server", () -> {
-                    try {
-                        end.await();
-                    } catch (InterruptedException over) {
-                        Thread.currentThread().interrupt();
-                    }
-                });
-            }
-            assertThat(threads.minProbeIntervalNanos()).isBetween(200 * MILLI, 240 * MILLI);
-            wake(threads, Duration.ofSeconds(10).toNanos());
-            assertThat(threads.minProbeIntervalNanos())
-                    .as("a lag can still be proven")
-                    .isEqualTo(400 * MILLI);
-            wake(threads, MILLI / 10);
-            assertThat(threads.minProbeIntervalNanos()).isEqualTo(15 * MILLI);
-        } finally {
-            end.countDown();
-        }
-    }
-
     /** Regression: every reload made the stores whose primary is behind a firewall refuse writes for another minute. */
     @Test
     void unreachableSinceIsTheFirstOfConsecutiveTimeouts() {

@@ -1,4 +1,4 @@
-package dev.freno.server.stores.report;
+package dev.freno.server.stores.probe;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,8 @@
-package dev.freno.server.stores.probe;
+package dev.freno.bench.simulation;
 
 import dev.freno.core.time.TimeSource;
+import dev.freno.server.stores.probe.ProbeLoop;
+import dev.freno.server.stores.probe.ProbeThreads;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -8,13 +10,13 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Runs probe loops without threads, for simulations. The simulation receives each loop, and steps it when it is due.
  */
-public abstract class ManualProbeScheduler extends ProbeThreads {
-    protected ManualProbeScheduler(TimeSource moments) {
+abstract class ManualProbeScheduler extends ProbeThreads {
+    ManualProbeScheduler(TimeSource moments) {
         super(moments);
     }
 
     /** The probe loop of one server, which the simulation runs step by step. */
-    public static final class ManualProbeLoop {
+    static final class ManualProbeLoop {
         private final ProbeLoop loop;
         private long plannedNanos;
 
@@ -26,12 +28,12 @@ public abstract class ManualProbeScheduler extends ProbeThreads {
          * Returns when the probe loop's next step is due. The results of other servers' probes can make that instant
          * earlier.
          */
-        public long dueNanos() {
+        long dueNanos() {
             return loop.nextStepDueNanos(plannedNanos);
         }
 
         /** Runs the step that is due, blocking on the server. Returns false once the server has left the store. */
-        public boolean runStep() {
+        boolean runStep() {
             if (!loop.isOpen()) {
                 loop.run();
                 return false;
@@ -42,10 +44,10 @@ public abstract class ManualProbeScheduler extends ProbeThreads {
     }
 
     /** Receives the probe loop of a new server, to be stepped from now on. */
-    protected abstract void registerLoop(ManualProbeLoop loop);
+    abstract void registerLoop(ManualProbeLoop loop);
 
     /** Resolves a host name in the simulation; returns an empty list if the name is unknown. */
-    protected abstract List<InetAddress> lookUpAddresses(String name);
+    abstract List<InetAddress> lookUpAddresses(String name);
 
     @Override
     public final void start(String name, Runnable task) {

@@ -1,0 +1,41 @@
+package dev.freno.server.stores;
+
+import dev.freno.server.sources.HostInventory;
+import dev.freno.server.sources.StoreHostInventory;
+
+/** What a store needs from its host discovery besides the hosts. Thread-safe; never blocks. */
+interface StoreDiscovery {
+    /** Stands in until the store's host discovery has been started. */
+    StoreDiscovery NONE = new StoreDiscovery() {};
+
+    default boolean isFailing() {
+        return false;
+    }
+
+    /** Returns whether the store has the result of each fetch of its hosts that was due at the given instant. */
+    default boolean wasCurrentAt(long nanos) {
+        return true;
+    }
+
+    /** Fetches the hosts now if a fetch has become due while the store was paused. */
+    default void refreshIfDue() {}
+
+    static StoreDiscovery of(HostInventory inventory, StoreHostInventory hosts) {
+        return new StoreDiscovery() {
+            @Override
+            public boolean isFailing() {
+                return hosts.state().isFailing();
+            }
+
+            @Override
+            public boolean wasCurrentAt(long nanos) {
+                return hosts.wasCurrentAt(nanos);
+            }
+
+            @Override
+            public void refreshIfDue() {
+                inventory.refreshIfDue(hosts);
+            }
+        };
+    }
+}

@@ -1,0 +1,256 @@
+package dev.freno.server.stores;
+
+import dev.freno.core.store.MetricSpec;
+import dev.freno.core.store.StoreSpec;
+import dev.freno.core.time.Moment;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.events.Event;
+import dev.freno.server.events.EventPublisher;
+import dev.freno.server.stores.check.LastRound;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.probe.HostHttpChecks;
+import dev.freno.server.stores.schedule.DemandLevel;
+import dev.freno.server.stores.schedule.IdleStoreSettings;
+import dev.freno.server.stores.schedule.ProbeBudget;
+import dev.freno.server.stores.schedule.ProbePlan;
+import dev.freno.server.stores.schedule.ProbeRounds.Round;
+import java.time.Duration;
+
+/**
+ * Applies a store's demand and the node's budget to the store's servers: which intervals hold, when the store becomes
+ * dormant, and when a round is complete. Guarded by the store's lock, except where noted.
+ */
+final class StoreSchedule {
+    /**
+     * When this freno node becomes the leader, the first probes of a store are spread over at most this time, so that they do
+     * not all start at once.
+     */
+    private static final Duration NEW_LEADER_PROBE_SPREAD = Duration.ofMillis(100);
+
+    /** A round costs about as much as continuous probes do in this time. */
+    private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The time allowed for a store's first readings, and for a round. A store with a high lag threshold gets more. */
+    private static final Duration READINGS_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration MAX_READINGS_TIMEOUT = Duration.ofMinutes(5);
+
+    private final StoreConfig config;
+    private final LiveStore live;
+    private final ProbedServers servers;
+    private final HostHttpChecks httpChecks;
+    private final ProbeBudget budget;
+    private final Duration standbyInterval;
+    private final EventPublisher events;
+
+    /** The lowest of the store's configured thresholds for a lag. */
+    private final double lowestThreshold;
+
+    private StoreDiscovery discovery = StoreDiscovery.NONE;
+    private boolean isLeader;
+    private volatile boolean isRoundRequested;
+
+    /** Whether an event has reported the store as dormant, and none has reported the end of that yet. */
+    private boolean isDormancyPublished;
+
+    StoreSchedule(
+            StoreConfig config,
+            LiveStore live,
+            ProbedServers servers,
+            HostHttpChecks httpChecks,
+            StoreServices services) {
+        this.config = config;
+        this.live = live;
+        this.servers = servers;
+        this.httpChecks = httpChecks;
+        this.budget = services.budget();
+        this.standbyInterval = services.standbyInterval();
+        this.events = services.events();
+        this.lowestThreshold = findLowestThreshold(config);
+
+        live.setRoundConditions(this::areHostsCurrent, servers::haveAllAnsweredSince, readingsTimeout(config));
+        long nowNanos = services.moments().now().nanos();
+        if (mayBecomeDormant() && budget.requiresDormancy()) {
+            live.startDormant(nowNanos);
+        } else {
+            live.demand().assumeCheckAt(nowNanos);
+        }
+    }
+
+    private static double findLowestThreshold(StoreConfig config) {
+        StoreSpec.RecoveryPeriod recovery = config.spec().policy().recovery();
+        double ofRecovery =
+                recovery != null && config.spec().metrics().getFirst().isTimeLagMetric()
+                        ? recovery.threshold()
+                        : Double.POSITIVE_INFINITY;
+        return config.databaseMetrics().stream()
+                .filter(MetricSpec::isTimeLagMetric)
+                .mapToDouble(MetricSpec::threshold)
+                .reduce(ofRecovery, Math::min);
+    }
+
+    /**
+     * Returns the longest time that a store may need for readings of all hosts. The time grows with the lag threshold: to
+     * measure a lag of 30 s, the store needs the primary's positions of the last 30 s.
+     */
+    static Duration readingsTimeout(StoreConfig store) {
+        double highest = store.spec().metrics().stream()
+                .filter(MetricSpec::isTimeLagMetric)
+                .mapToDouble(MetricSpec::threshold)
+                .max()
+                .orElse(0);
+        long seconds = (long) Math.min(highest + 2, (double) MAX_READINGS_TIMEOUT.toSeconds());
+        return Duration.ofSeconds(Math.max(seconds, READINGS_TIMEOUT.toSeconds()));
+    }
+
+    void setHostDiscovery(StoreDiscovery started) {
+        discovery = started;
+    }
+
+    boolean isHostDiscoveryFailing() {
+        return discovery.isFailing();
+    }
+
+    // The methods below compute the intervals.
+
+    boolean isLeader() {
+        return isLeader;
+    }
+
+    DemandLevel demandLevel(long nowNanos) {
+        return live.demand().level(budget.idleTimeoutNanos(), nowNanos);
+    }
+
+    ProbePlan plan(long nowNanos) {
+        // A follower's rounds run at the full rate, too, because a round must end before reports can show its result.
+        return ProbePlan.of(
+                demandLevel(nowNanos),
+                config.probe().interval(),
+                isLeader || live.isDormant() ? Duration.ZERO : standbyInterval,
+                Math.min(lowestThreshold, live.demand().lowestThreshold(nowNanos)),
+                budget.limits());
+    }
+
+    /** Returns the probe interval of an awake store: the configured one, or on a follower perhaps a longer one. */
+    Duration intervalOfRole() {
+        Duration configured = config.probe().interval();
+        return isLeader || configured.compareTo(standbyInterval) >= 0 ? configured : standbyInterval;
+    }
+
+    /** Switches between the intervals of the leader and those of a follower. A dormant store stays dormant. */
+    void leadershipChanged(boolean leads, long nowNanos) {
+        isLeader = leads;
+        if (leads) {
+            live.rounds().onBecameLeader(standbyInterval, nowNanos);
+        } else {
+            live.rounds().onBecameFollower();
+            live.setStandbyInterval(intervalOfRole());
+        }
+        if (live.isDormant()) {
+            return;
+        }
+        Duration spread = intervalOfRole();
+        if (leads) {
+            live.demand().assumeCheckAt(nowNanos);
+            spread = spread.compareTo(NEW_LEADER_PROBE_SPREAD) < 0 ? spread : NEW_LEADER_PROBE_SPREAD;
+        }
+        servers.scheduleAllProbesWithin(spread);
+    }
+
+    // The methods below start and end dormancy.
+
+    private boolean mayBecomeDormant() {
+        return !budget.settings().isEveryStoreAsked()
+                && (budget.requiresDormancy() || IdleStoreSettings.hasDormantInterval(config));
+    }
+
+    /** Makes the store dormant if no client has checked it for long enough. */
+    void runTimer(Moment now) {
+        live.demand().runTimer(now.nanos());
+        if (live.rounds().runningRound() != null && !live.isDormant()) {
+            live.demand().assumeCheckAt(now.nanos()); // the client of a waiting check cannot send the next one yet
+        }
+        if (mayBecomeDormant() && demandLevel(now.nanos()) == DemandLevel.WATCHED && live.becomeDormant(now)) {
+            // The budget's dormancy has no events, because hundreds of stores can enter and leave it each second.
+            isDormancyPublished = !budget.requiresDormancy();
+            if (isDormancyPublished) {
+                events.publish(
+                        new Event.StoreBecameIdle(live.key(), config.probe().dormantInterval()));
+            }
+        }
+    }
+
+    /** Keeps a store awake that replaces an awake one in a reload. */
+    void inheritStateOnReload(StoreSchedule before, long nowNanos) {
+        if (!before.live.isDormant()) {
+            live.demand().assumeCheckAt(nowNanos);
+            live.rounds().endDormancy(nowNanos);
+        }
+    }
+
+    /** Returns whether a dormant store has paused for long enough. Thread-safe. */
+    boolean isRoundDue(long nowNanos) {
+        LastRound last = live.rounds().isPaused() ? live.lastRound() : null;
+        long pauseNanos = IdleStoreSettings.hasDormantInterval(config)
+                ? config.probe().dormantInterval().toNanos()
+                : MIN_PAUSE_NANOS;
+        return last != null && (last.end() == null || nowNanos - last.end().nanos() >= pauseNanos);
+    }
+
+    /** Brings a dormant store's next round forward, because its last round was about other hosts. */
+    void requestRound() {
+        isRoundRequested = live.isDormant();
+    }
+
+    /** Returns whether a requested round can start now. Thread-safe. */
+    boolean isRoundRequested() {
+        return isRoundRequested && live.rounds().isPaused();
+    }
+
+    boolean isRoundAfterPauseRunning() {
+        return live.rounds().isRoundAfterPauseRunning();
+    }
+
+    /** Probes a dormant store once, or ends its dormancy if the node can afford continuous probes again. */
+    void startRound(long nowNanos) {
+        isRoundRequested = false;
+        if (!mayBecomeDormant()) {
+            live.rounds().endDormancy(nowNanos);
+            probeAllNow(nowNanos);
+        } else if (live.rounds().startBudgetRound(nowNanos)) {
+            servers.scheduleRound();
+            startOverdueLookups(nowNanos);
+        }
+    }
+
+    /** Probes all servers at once, because a check is waiting for newer readings. */
+    void probeAllNow(long nowNanos) {
+        Round round = live.rounds().runningRound();
+        if (round != null && round.followsPause()) {
+            servers.expireCachedReadings();
+            startOverdueLookups(nowNanos);
+        }
+        if (isDormancyPublished && !live.isDormant()) {
+            isDormancyPublished = false;
+            events.publish(new Event.StoreBecameActive(live.key(), intervalOfRole()));
+        }
+        servers.scheduleAllProbesWithin(Duration.ZERO);
+    }
+
+    /** Host discovery and HTTP checks pause with the probes. A login that was refused waits for its own time. */
+    private void startOverdueLookups(long nowNanos) {
+        discovery.refreshIfDue();
+        httpChecks.startDueChecks(nowNanos);
+        for (ProbedServer server : servers.probedServers().values()) {
+            if (server.loop.isWaitingAfterRefusal(nowNanos)) {
+                live.confirmFailures(server.key, nowNanos);
+            }
+        }
+    }
+
+    /** A discovery that is failing holds no round, as it stops no awake store either. */
+    private boolean areHostsCurrent(long sinceNanos) {
+        return (discovery.wasCurrentAt(sinceNanos) || discovery.isFailing())
+                && !httpChecks.hasOverdueChecks(sinceNanos);
+    }
+}

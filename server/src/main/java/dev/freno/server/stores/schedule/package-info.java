@@ -1,0 +1,23 @@
+/**
+ * Decides how often the servers of each store are probed. Clients give each store a {@link
+ * dev.freno.server.stores.schedule.DemandLevel}, all stores of a node share one {@link
+ * dev.freno.server.stores.schedule.ProbeBudget}, and {@link dev.freno.server.stores.schedule.ProbePlan} computes the
+ * intervals from both.
+ *
+ * <p>For example, a node has 400 stores of six servers each, and jobs check five of them. Those five are probed
+ * continuously. The other 395 are dormant: their probe loops are paused, and keep their connections. The budget of 100
+ * servers a second gives each dormant store one round of probes every 24 s, and reports show the result of the last
+ * round.
+ *
+ * <p>A round probes at the normal rate until its result is certain. Suppose that the last round saw the primary at GTID
+ * 100, the primary is now at 900, and a replica is at 890. So far, the replica's lag is only known to be below 24 s. When
+ * the replica reaches 900, 50 ms later, its lag is at most 50 ms, and the round ends. If it has not reached 900 after the
+ * threshold, it is really behind.
+ *
+ * <p>The first check of a dormant store starts such a round, and waits for it. No class of this package decides a check:
+ * a reading that is too old refuses writes, whatever the schedule has done.
+ */
+@NullMarked
+package dev.freno.server.stores.schedule;
+
+import org.jspecify.annotations.NullMarked;

@@ -32,14 +32,16 @@ record Row(Server server, Store store, Account account, Job job, Neighbour neigh
         /** A raft group of three nodes. The jobs ask a follower. */
         GROUP,
         /** Like {@link #GROUP}, but the leader is killed while the jobs run. */
-        ELECTION;
+        ELECTION,
+        /** One of so many stores in a file that all are dormant. No client checks the store until the jobs start. */
+        MANY;
 
         boolean isGroup() {
             return this == GROUP || this == ELECTION;
         }
 
         boolean hasConfigFile() {
-            return this == HEARTBEAT || this == HAPROXY || isGroup();
+            return this == HEARTBEAT || this == HAPROXY || this == MANY || isGroup();
         }
     }
 

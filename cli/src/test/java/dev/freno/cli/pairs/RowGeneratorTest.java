@@ -43,14 +43,14 @@ class RowGeneratorTest {
                         "postgresql15.heartbeat",
                         "postgresql18.passive-primary",
                         "postgresql18.heartbeat");
-        assertThat(table).hasSizeLessThanOrEqualTo(51);
+        assertThat(table).hasSizeLessThanOrEqualTo(57);
     }
 
     @Test
-    void sevenRowsHaveEachValue() {
+    void eightRowsHaveEachValue() {
         List<Row> rows = RowGenerator.select("each-value", 1);
 
-        assertThat(rows).hasSize(7).allMatch(Row::isPossible);
+        assertThat(rows).hasSize(8).allMatch(Row::isPossible);
         assertThat(rows.stream().<Enum<?>>flatMap(row -> row.values().stream())).containsAll(VALUES);
     }
 

@@ -185,7 +185,11 @@ final class RowRun {
         if (row.store() == Row.Store.HEARTBEAT && hasCoarseCount() && capacity > 0) {
             followAdviceOnMissingRight();
         }
-        awaitAllowed();
+        if (row.store() == Row.Store.MANY) {
+            awaitRoundOfDormantStore();
+        } else {
+            awaitAllowed();
+        }
         await(Property.ROOM, "a node leads", service::askFollower);
         if (row.store().hasConfigFile() && capacity > 0) {
             await(Property.ONE_TRUTH, "config check --connect accepts a store that works", () -> {
@@ -193,6 +197,16 @@ final class RowRun {
                 assertThat(result.isSuccess()).as(result.output()).isTrue();
             });
         }
+    }
+
+    /** Sends no check, so that the first check of the store is a job's. */
+    private void awaitRoundOfDormantStore() {
+        await(Property.ONE_TRUTH, "the page and the metrics show the last round of a dormant store", () -> {
+            JsonObject page = service.readPage();
+            assertThat(page.getBoolean("Dormant")).isTrue();
+            assertThat(page.getString("Reason")).isEqualTo("OK");
+            assertThat(service.readMetric("freno_store_refuses")).isZero();
+        });
     }
 
     /** All phases then run on a server that was the passive one when the node started. */
@@ -345,7 +359,7 @@ final class RowRun {
                         .as("freno_primary_overloaded")
                         .isNotEqualTo(1);
             }
-            assertThat(service.runStatus()).contains("accepts writes");
+            assertThat(service.runStatus()).containsPattern("accepts writes|All \\d+ stores accept writes");
         });
     }
 
@@ -376,7 +390,7 @@ final class RowRun {
             assertThat(service.readMetric("freno_store_refuses"))
                     .as("freno_store_refuses")
                     .isOne();
-            assertThat(service.runStatus()).contains("refuses writes").doesNotContain("accepts writes");
+            assertThat(service.runStatus()).containsPattern("refuses? writes").doesNotContain("accepts writes");
         });
     }
 

@@ -28,6 +28,9 @@ final class Service {
 
     private static final int REQUEST_TIMEOUT_MILLIS = 30_000;
 
+    /** With this many further stores, a node probes only the asked ones continuously. */
+    private static final int OTHER_STORES = 32;
+
     private final Row row;
     private final Databases databases;
     private final Processes processes;
@@ -64,7 +67,7 @@ final class Service {
                                 .put("User", "freno")
                                 .put("Password", "${MYSQL_PWD}")
                                 .put("ThrottleThreshold", MAX_LAG_SECONDS)
-                                .put("Clusters", Map.of(databases.name(), describeCluster())));
+                                .put("Clusters", describeClusters()));
         List<String> raftAddresses =
                 ports.stream().map(_ -> "127.0.0.1:" + FreePorts.allocate()).toList();
         String secret = GroupSecret.random().reveal();
@@ -80,6 +83,16 @@ final class Service {
             }
             configFiles.add(processes.writeFile("node" + node + ".json", config.encode()));
         }
+    }
+
+    private JsonObject describeClusters() {
+        JsonObject clusters = new JsonObject().put(databases.name(), describeCluster());
+        for (int i = 0; row.store() == Row.Store.MANY && i < OTHER_STORES; i++) {
+            List<String> hosts =
+                    databases.servers().stream().map(DatabaseServer::address).toList();
+            clusters.put("other" + i, Map.of("StaticHostsSettings", Map.of("Hosts", hosts)));
+        }
+        return clusters;
     }
 
     private JsonObject describeCluster() {
@@ -203,14 +216,19 @@ final class Service {
 
     /** Returns the store as the web page receives it. */
     JsonObject readPage() {
-        return new JsonObject(get(askedPort, "/now")).getJsonArray("Stores").getJsonObject(0);
+        return new JsonObject(get(askedPort, "/now"))
+                .getJsonArray("Stores").stream()
+                        .map(JsonObject.class::cast)
+                        .filter(shown -> shown.getString("Name").equals(store()))
+                        .findFirst()
+                        .orElseThrow(() -> new AssertionError("the page lacks " + store()));
     }
 
     /** Returns the store's value of a metric on the leader, whose series the alerts use; NaN if the series is absent. */
     double readMetric(String name) {
         return get(findLeaderPort(), "/metrics")
                 .lines()
-                .filter(line -> line.startsWith(name + "{"))
+                .filter(line -> line.startsWith(name + "{") && line.contains("store=\"" + store() + "\""))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .findFirst()
                 .orElse(Double.NaN);
@@ -218,7 +236,10 @@ final class Service {
 
     /** Returns the output of {@code freno status} as one line, because the command wraps its sentences. */
     String runStatus() {
-        return processes.runFreno("status", "--server", url()).output().replaceAll("\\s+", " ");
+        Processes.Result status = row.store() == Row.Store.MANY
+                ? processes.runFreno("status", "--server", url(), "--store", databases.name())
+                : processes.runFreno("status", "--server", url());
+        return status.output().replaceAll("\\s+", " ");
     }
 
     Processes.Result runConfigCheck() {

@@ -26,6 +26,7 @@ import dev.freno.server.responses.ConfigReloadStatus;
 import dev.freno.server.responses.LiveStatusUpdate;
 import dev.freno.server.responses.NodeSummary;
 import dev.freno.server.responses.PauseEntry;
+import dev.freno.server.stores.check.LastRound;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.WaitingCheckCounts;
 import dev.freno.server.stores.check.WriteRefusalPeriod;
@@ -147,6 +148,10 @@ final class WebPageSnapshotBuilder {
         Set<StoreKey> served = new HashSet<>();
         for (LiveStore store : node.stores().allStores()) {
             served.add(store.key());
+            LastRound lastRound = store.lastRound();
+            if (lastRound != null && lastRound.end() == null) {
+                continue; // a store that awaits its first round refuses nothing
+            }
             StoreLoadHistory history = getOrCreateLoadHistory(store.key(), now);
             if (!runAndLogStoreErrors(store.key(), () -> {
                 CheckVerdict.MetricsVerdict verdict = node.stores().evaluateStore(store, now);

@@ -37,6 +37,9 @@ public final class ProbeBudget {
     /** Rounds that are overdue by more than this are dropped, so that no burst follows a pause of the process. */
     private static final long MAX_CATCH_UP_NANOS = Duration.ofMillis(100).toNanos();
 
+    /** What the first round of a store is charged whose servers are not known yet. */
+    private static final int ASSUMED_SERVERS = 6;
+
     private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final Logger LOG = LoggerFactory.getLogger(ProbeBudget.class);
@@ -135,9 +138,9 @@ public final class ProbeBudget {
         return nowNanos >= nextRoundNanos;
     }
 
-    /** Records that a dormant store with this many servers has begun a round. */
+    /** Records that a dormant store has begun a round. The store has no servers before its first host discovery. */
     public void chargeRound(int servers, long nowNanos) {
         nextRoundNanos = Math.max(nextRoundNanos, nowNanos - MAX_CATCH_UP_NANOS)
-                + servers * NANOS_PER_SECOND / limits.shortage().serversPerSecond;
+                + (servers == 0 ? ASSUMED_SERVERS : servers) * NANOS_PER_SECOND / limits.shortage().serversPerSecond;
     }
 }

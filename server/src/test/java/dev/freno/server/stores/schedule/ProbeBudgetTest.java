@@ -45,6 +45,14 @@ class ProbeBudgetTest {
         assertThat(countRoundsInTenSeconds(500)).isBetween(2, 3);
     }
 
+    /** Regression: after a start, all stores with host discovery began their first round at once. */
+    @Test
+    void roundOfAStoreWithoutKnownServersIsCharged() {
+        budget.chargeRound(0, now);
+        budget.chargeRound(0, now);
+        assertThat(budget.allowsRound(now)).isFalse();
+    }
+
     @Test
     void lateProbesSlowUnaskedStoresFirstAndThenPacedOnes() {
         run(ProbeBudget.UPDATE_INTERVAL, 60, 100, 100);

@@ -156,7 +156,7 @@ public final class HostInventory implements AutoCloseable {
         });
     }
 
-    /** Fetches one host list now if its refresh has become due while its store was paused. */
+    /** Fetches one host list now if a refresh became due while the store's probes were paused. */
     public void refreshIfDue(StoreHostInventory store) {
         if (!store.wasCurrentAt(moments.now().nanos())) {
             runOnInventoryThread(() -> {

@@ -48,7 +48,7 @@ final class HostStatusUpdater {
         this.watch = watch;
     }
 
-    /** Returns what host discovery has found besides the hosts; null unless it follows replication. */
+    /** Returns what host discovery has found besides the hosts; null unless discovery follows replication. */
     @Nullable ReplicationFindings findings() {
         return findings;
     }

@@ -78,7 +78,7 @@ final class StoreMetricsCollector {
         }
     }
 
-    /** A dormant store that has not had its first round has no verdict: its first check would wait for one. */
+    /** Before the first round, a dormant store has no verdict, because a check would wait for that round. */
     private static void addVerdict(
             MetricWriter metrics, LiveStore store, CheckVerdict.MetricsVerdict verdict, Moment now) {
         String name = store.key().toString();

@@ -52,7 +52,7 @@ public final class ProbeRounds {
         BUDGET
     }
 
-    /** One round of probes of all servers. It can outlast the wait of its checks. */
+    /** One round of probes of all servers. A round can continue after the waiting checks have been answered. */
     public static final class Round {
         private final Cause cause;
         private final long sinceNanos;
@@ -221,7 +221,7 @@ public final class ProbeRounds {
         }
     }
 
-    /** Ends a round and releases its checks. A dormant store then pauses its probes. */
+    /** Ends a round, and releases the waiting checks. The probes of a dormant store then pause. */
     public void finishRound(Round round, long nowNanos) {
         synchronized (this) {
             if (round.equals(running)) {

@@ -17,9 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
-import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code docs/commands.md} names all commands, and has the forms and exit statuses of {@code freno change}. */
+/** {@code docs/commands.md} names all commands, and has the exit statuses of {@code freno change}. */
 class CommandsPageTest {
     private final CommandLine freno = Freno.commandLine();
 
@@ -38,19 +37,8 @@ class CommandsPageTest {
         return Objects.requireNonNull(freno.getSubcommands().get(name));
     }
 
-    /** Returns the synopsis with one line for each form of the command, whatever the width of the terminal is. */
-    private static String synopsis(CommandLine command) {
-        CommandSpec spec = command.getCommandSpec();
-        spec.usageMessage().autoWidth(false).width(1_000).abbreviateSynopsis(true);
-        return command.getHelpFactory()
-                .create(spec, Help.defaultColorScheme(Help.Ansi.OFF))
-                .synopsis(0)
-                .strip()
-                .replaceAll("(?m)^ +", "");
-    }
-
     @Test
-    void pageHasTheFormsAndExitStatusesOfChange() throws IOException {
+    void pageHasTheExitStatusesOfChange() throws IOException {
         CommandLine change = findCommand("change");
         String statuses = change.getCommandSpec().usageMessage().exitCodeList().entrySet().stream()
                 .map(status -> "| " + status.getKey() + " | " + status.getValue() + " |\n")
@@ -58,9 +46,7 @@ class CommandsPageTest {
                 .replaceAll("--[a-z][a-z-]*", "`$0`");
 
         GeneratedPage.assertBlockEquals(
-                "commands.md",
-                "rendered by CommandsPageTest",
-                "```usage\n" + synopsis(change) + "\n```\n\n| exit status | meaning |\n|---|---|\n" + statuses);
+                "commands.md", "rendered by CommandsPageTest", "| exit status | meaning |\n|---|---|\n" + statuses);
     }
 
     @ParameterizedTest

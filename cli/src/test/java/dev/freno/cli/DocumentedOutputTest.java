@@ -74,33 +74,16 @@ class DocumentedOutputTest {
     }
 
     private enum Shown {
-        APPS_AT_WORK("slow-jobs.md", "$ freno status", DocumentedOutputTest::appsAtWork),
         WAITS("slow-jobs.md", "$ freno status --app archiver --since 12h", DocumentedOutputTest::waits),
-        SERVE_DATABASE("start.md", "shop on db1 (MariaDB 11.4)", DocumentedOutputTest::serveDatabase),
         STATUS("on-call.md", "$ freno status", DocumentedOutputTest::status),
         THROTTLE(
                 "on-call.md",
                 "$ freno throttle archiver --for 30m --reason 'locks on orders'",
                 DocumentedOutputTest::throttle),
-        THROTTLED("on-call.md", "$ freno throttled", DocumentedOutputTest::throttled),
-        EVENTS("on-call.md", "$ freno events --since 2h", DocumentedOutputTest::events),
-        WHAT_IF(
-                "commands.md",
-                "main1 with a threshold of 0.5 s instead of 1 s, in the last 24 h:",
-                DocumentedOutputTest::whatIf),
-        COMPARE(
-                "migrating.md",
-                "3 checks for 1 min: 1 of them is answered differently.",
-                DocumentedOutputTest::compare),
-        IMPORT_RULES("migrating.md", "3 rules taken over from " + OLD + ".", DocumentedOutputTest::importRules),
         GROUP(
                 "group.md",
                 "NODE                      VOTES  STATE     TERM  COMMITTED  APPLIED  VERSION  CLOCK",
-                DocumentedOutputTest::group),
-        BACKEND(
-                "group.md",
-                "DOMAIN                NODE                     STATE    SEEN",
-                DocumentedOutputTest::backend);
+                DocumentedOutputTest::group);
 
         private final String page;
         private final String begin;
@@ -147,14 +130,19 @@ class DocumentedOutputTest {
                 .filter(each -> each.name().equals(shown.sample()))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no page has it any more: " + shown.sample()));
+
+        assertPrints(shown.printing, sample.output());
+    }
+
+    private void assertPrints(Printing printing, String expected) throws Exception {
         LocalDate today;
         String printed;
         do { // repeat if midnight has passed meanwhile
             today = LocalDate.now(ZoneId.systemDefault());
-            printed = shown.printing.print(this);
+            printed = printing.print(this);
         } while (!today.equals(LocalDate.now(ZoneId.systemDefault())));
 
-        assertThat(printed.replaceAll(TIME, "TIME")).isEqualTo(sample.output().replaceAll(TIME, "TIME"));
+        assertThat(printed.replaceAll(TIME, "TIME")).isEqualTo(expected.replaceAll(TIME, "TIME"));
     }
 
     @Test
@@ -167,6 +155,117 @@ class DocumentedOutputTest {
                 .extracting(Sample::name)
                 .as("a new one belongs into Shown, or into OTHERS if no command prints it")
                 .containsExactlyInAnyOrderElementsOf(known);
+    }
+
+    @Test
+    void serveDatabasePrintsTheUrlsAndTheStateDirectory() throws Exception {
+        assertPrints(DocumentedOutputTest::serveDatabase, """
+                shop on db1 (MariaDB 11.4)
+                Watching replicas db2 and db3, limit 1 s of lag
+                Check:  http://127.0.0.1:9777/check/APP/mysql/shop
+                Page:   http://127.0.0.1:9777/
+                Rules and known servers are kept in /home/ann/.local/state/freno/databases
+                """);
+    }
+
+    @Test
+    void statusListsTheWorkersAndTurnsOfEachApp() throws Exception {
+        assertPrints(DocumentedOutputTest::appsAtWork, """
+                main1 accepts writes.
+
+                STORE  WRITES   LOAD  VALUE  THRESHOLD  BECAUSE OF
+                main1  accepts  0.5   0.5 s  1 s
+
+                APP            STORE  WORKERS  TURNS  SLOWED BY
+                archiver       main1  32       54 %   turns, paced by a replica
+                change:7f3a12  main1  1        46 %   -
+                gh-ost         main1  -        -      -
+                """);
+    }
+
+    @Test
+    void throttledListsTheRulesWithAuthorAndReason() throws Exception {
+        assertPrints(DocumentedOutputTest::throttled, """
+                APP       STORE  REFUSED  UNTIL     BY     REASON
+                archiver  all    100 %    14:32:05  alice  locks on orders
+
+                SKIPPED HOST          UNTIL     BY   REASON
+                replica2.example.com  15:00:00  bob  is being rebuilt
+
+                No app is exempt.
+                """);
+    }
+
+    @Test
+    void eventsListsTheNewestLast() throws Exception {
+        assertPrints(DocumentedOutputTest::events, """
+                13:59:11  mysql/main1 refuses writes: replica-2:3306 is at 1.02 s, the threshold is 1 s
+                14:02:05  archiver is throttled, until 14:32:05 (alice: locks on orders)
+                """);
+    }
+
+    @Test
+    void whatIfComparesTheTimesOfEachApp() throws Exception {
+        assertPrints(DocumentedOutputTest::whatIf, """
+                main1 with a threshold of 0.5 s instead of 1 s, in the last 24 h:
+
+                APP       HELD FOR    INSTEAD OF  AT A STRETCH  CAUSE
+                archiver  3 h 10 min  40 min      22 min        mostly by replica-2:3306
+                report    12 min      0 s         4 min         by replica-3:3306
+
+                These times are an upper bound: throttled apps would have written less, and caused less lag than was recorded.
+                """);
+    }
+
+    @Test
+    void compareListsBriefDifferencesSeparately() throws Exception {
+        assertPrints(DocumentedOutputTest::compare, """
+                3 checks for 1 min: 1 of them is answered differently.
+
+                STORE         APP     HERE             THERE  DIFFERED FOR  WHY
+                mysql/orders  report  200  0.053 of 1  417    59.5 s        throttled only there
+
+                Brief differences, because one node saw a change before the other:
+                STORE         APP  HERE             THERE            AT MOST FOR  HOW OFTEN
+                mysql/orders  any  200  0.735 of 1  429  6.134 of 1  0.5 s        6
+
+                3 rules differ: 'freno import-rules --from http://old:8087 --dry-run' shows more.
+                """);
+    }
+
+    @Test
+    void importRulesListsEachRule() throws Exception {
+        assertPrints(DocumentedOutputTest::importRules, """
+                3 rules taken over from http://old:8087.
+
+                APP OR HOST  STORE  REFUSED  UNTIL                TAKEN OVER
+                abusing-app  all    100 %    2036-12-16 22:06:08  no: the original sets it at each start
+                archiver     all    50 %     22:17:07             yes
+                report       all    100 %    22:51:39             yes
+                db9                 skipped  2026-12-20 00:06:39  yes
+                """);
+    }
+
+    @Test
+    void groupStatusShowsTheNodesOfAMySqlBackend() throws Exception {
+        assertPrints(DocumentedOutputTest::backend, """
+                DOMAIN                NODE                     STATE    SEEN
+                us-east-1/production  freno1.example.com:9777  leader   0 s ago
+                us-east-1/production  freno2.example.com:9777  healthy  1 s ago
+                in force: 2 throttles, 0 skipped hosts, 0 exemptions, 0 pauses
+                """);
+    }
+
+    @Test
+    void statusEndsWithTheWaitsOfTheLastHour() {
+        assertThat(statusWithWaits("""
+                {"Waits": [{"App": "archiver", "Store": "mysql/main1", "Millis": 2220000, "Text": "lag of replica-2:3306, up to 41 s"},
+                           {"App": "report", "Store": "mysql/main1", "Millis": 180000, "Text": "lag of replica-2:3306, up to 2.9 s"}]}""")).endsWith("""
+                LAST HOUR  STORE  WAITED  MAIN CAUSE
+                archiver   main1  37 min  lag of replica-2:3306, up to 41 s
+                report     main1  3 min   lag of replica-2:3306, up to 2.9 s
+                The time for each cause: freno status --since 1h
+                """);
     }
 
     @Test
@@ -242,6 +341,10 @@ class DocumentedOutputTest {
     }
 
     private String status() {
+        return statusWithWaits("{\"Waits\": []}");
+    }
+
+    private String statusWithWaits(String waitsJson) {
         try (FakeFreno node =
                 FakeFreno.ofThisImplementation().respondWith("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
@@ -251,9 +354,7 @@ class DocumentedOutputTest {
                             {"Name": "mysql/main2", "Short": "main2", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.2,
                              "Load": 0.2, "Waiting": []}],
                  "Apps": [{"Name": "archiver", "Now": [{"Store": "mysql/main1", "Work": {"Workers": 8, "SlowedBy": "lag of replica-2:3306"}}]},
-                          {"Name": "report", "Now": [{"Store": "mysql/main1", "Work": {"Workers": 1, "SlowedBy": "lag of replica-2:3306"}}]}]}""").respondWith("/history/apps", """
-                {"Waits": [{"App": "archiver", "Store": "mysql/main1", "Millis": 2220000, "Text": "lag of replica-2:3306, up to 41 s"},
-                           {"App": "report", "Store": "mysql/main1", "Millis": 180000, "Text": "lag of replica-2:3306, up to 2.9 s"}]}""")) {
+                          {"Name": "report", "Now": [{"Store": "mysql/main1", "Work": {"Workers": 1, "SlowedBy": "lag of replica-2:3306"}}]}]}""").respondWith("/history/apps", waitsJson)) {
             return run(node, "status");
         }
     }

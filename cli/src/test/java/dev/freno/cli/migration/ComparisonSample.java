@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine;
 
-/** Produces the output of {@code freno compare} that the manual shows, without waiting for a minute. */
+/** Produces an output of {@code freno compare}, without waiting for a minute. */
 public final class ComparisonSample {
     private ComparisonSample() {}
 

@@ -574,14 +574,21 @@ abstract class ChangeRunContract {
     }
 
     /** A reload had undone the first statement, so the second matched no row, and the third deleted all rows. */
-    @Test
-    void scriptIsRefusedIfAReloadHasUndoneItsFinishedStatements(@TempDir Path directory) throws SQLException {
+    @ParameterizedTest
+    @CsvSource({
+        "UPDATE mails SET state = 1 WHERE state = 0, state = 1",
+        "UPDATE senders SET trusted = 1 WHERE trusted = 0, state = 0 AND 1 IN (SELECT trusted FROM senders)"
+    })
+    void scriptIsRefusedIfAReloadHasUndoneItsFinishedStatements(String first, String condition, @TempDir Path directory)
+            throws SQLException {
         String create = "create table mails (id int primary key, state int not null, batch int default 1)";
         String load = IntStream.rangeClosed(1, 400)
                 .mapToObj(id -> "(" + id + ", 0)")
                 .collect(Collectors.joining(", ", "insert into mails (id, state) values ", ""));
         String script =
-                "UPDATE mails SET state = 1 WHERE state = 0; UPDATE mails SET state = 2 WHERE state = 1; DELETE FROM mails WHERE state = 0";
+                first + "; UPDATE mails SET state = 2 WHERE " + condition + "; DELETE FROM mails WHERE state = 0";
+        execute("create table senders (id int primary key, trusted int not null)");
+        execute("insert into senders values (1, 0)");
         execute(create);
         execute(load);
         try (FrenoProcess job = startChangeCommand(directory, "--max-rate=100", script)) {
@@ -590,6 +597,7 @@ abstract class ChangeRunContract {
             job.terminate();
             assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
         }
+        execute("update senders set trusted = 0");
         execute("drop table mails");
         execute(create.replace("default 1", "default 2"));
         execute(load);
@@ -598,6 +606,7 @@ abstract class ChangeRunContract {
             assertThat(job.logs()).contains("cannot resume");
         }
         assertThat(queryLong("select count(*) from mails")).isEqualTo(400);
+        execute("drop table mails, senders");
     }
 
     /** Regression: the job exited with status 1 if it had changed more rows than its initial count had found. */

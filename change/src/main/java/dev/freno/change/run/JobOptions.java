@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *     was reported as finished before that time, a new job starts. Null if a finished job is never started again
  * @param chunkTime the target duration of one chunk
  * @param fixedChunkRows a fixed number of rows per chunk, for repeatable tests; 0 to adapt the chunk size
- * @param followsChangeOfTable whether an earlier statement of the same script may have changed the job's table
+ * @param followsOtherJob whether the job is a later statement of a script
  */
 public record JobOptions(
         @Nullable String name,
@@ -20,7 +20,7 @@ public record JobOptions(
         Duration chunkTime,
         int fixedChunkRows,
         JobFlags flags,
-        boolean followsChangeOfTable) {
+        boolean followsOtherJob) {
     public JobOptions(
             @Nullable String name, @Nullable Long typedNanos, Duration chunkTime, int fixedChunkRows, JobFlags flags) {
         this(name, typedNanos, chunkTime, fixedChunkRows, flags, false);

@@ -138,7 +138,7 @@ final class ResumeCheck {
         }
         String refusal = describeRefusal(connection, plan, saved, problem);
         // A reload also undoes a script's earlier statements. If those made the rows match, none matches now.
-        if (options.followsChangeOfTable() || !MissedRowSearch.isPossible(plan, checkpoint)) {
+        if (options.followsOtherJob() || !MissedRowSearch.isPossible(plan, checkpoint)) {
             throw new JobStoppedException(refusal);
         }
         return new Outcome(checkpoint, "", refusal);

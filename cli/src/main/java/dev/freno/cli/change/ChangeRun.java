@@ -344,7 +344,7 @@ public final class ChangeRun {
                         change.timing().chunkTime(),
                         FIXED_CHUNK_ROWS,
                         change.jobFlags(),
-                        job.followsChangeOfTable()),
+                        job.followsOtherJob()),
                 job.sessions(),
                 view::printLine);
     }

@@ -46,14 +46,14 @@ final class JobList {
      *
      * @param sessions opens connections on which the script's {@code SET} statements are applied
      * @param name the name of the job's checkpoint; null in a dry run
-     * @param followsChangeOfTable whether an earlier statement names the job's table
+     * @param followsOtherJob whether the script has an earlier job
      */
     record PreparedJob(
             ChangeSettings work,
             @Nullable GuardedPlan plan,
             JobConnectionFactory sessions,
             @Nullable String name,
-            boolean followsChangeOfTable) {}
+            boolean followsOtherJob) {}
 
     private JobList(ChangeSettings change, RunContext run, Script script) {
         this.change = change;
@@ -238,18 +238,7 @@ final class JobList {
         String name = schema == null ? null : change.checkpointName(schema, job.identity());
         JobConnectionFactory sessions = run.retry(() -> scriptRun.beginNextJob(name, run.sessions()));
         currentWork = change.withTask(job.task());
-        return new PreparedJob(currentWork, job.plan(), sessions, name, isNamedByEarlierJob(currentWork.table()));
-    }
-
-    /** Searches the text of the statements, so a longer name that contains the table's name counts, too. */
-    private boolean isNamedByEarlierJob(String table) {
-        String name = table.substring(table.lastIndexOf('.') + 1)
-                .replaceAll("[`\"]", "")
-                .toLowerCase(Locale.ROOT);
-        return script.jobs().stream()
-                .limit(startedJobs - 1)
-                .anyMatch(job ->
-                        describeChanges(job.task()).toLowerCase(Locale.ROOT).contains(name));
+        return new PreparedJob(currentWork, job.plan(), sessions, name, startedJobs > 1);
     }
 
     /** Returns the place of the job that was prepared last, such as "job 2 of 5"; empty if it is the only one. */

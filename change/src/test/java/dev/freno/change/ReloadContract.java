@@ -244,6 +244,25 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
         assertJobIsRefused(createJob(increment));
     }
 
+    /** Regression: no row before the checkpoint matched, so the job continued, and incremented rows a second time. */
+    @Test
+    void incrementIsRefusedAfterItsRowsHaveGotHigherKeysInANewTable() throws SQLException {
+        createFlags(false);
+        executeSql("ALTER TABLE flags RENAME TO loaded");
+        createFlags(false);
+        ChangeTask increment = new ChangeTask.Update("flags", "flag = flag + 1", "flag < 5");
+        runOneChunk(createJob(increment));
+        executeSql(
+                "UPDATE loaded SET flag = 7 WHERE id <= 100",
+                "UPDATE loaded SET flag = 1 WHERE id > 200",
+                "DROP TABLE flags",
+                "ALTER TABLE loaded RENAME TO flags");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(increment)))
+                .withMessageContaining("cannot resume");
+    }
+
     @Test
     void updateContinuesAfterARewriteIfSomeChangesRemain() throws SQLException {
         createFlags(false);

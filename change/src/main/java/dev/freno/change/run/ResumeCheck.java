@@ -11,6 +11,7 @@ import dev.freno.change.chunk.TableReloadDetector;
 import dev.freno.change.chunk.TableReloadDetector.Finding;
 import dev.freno.change.chunk.find.KeyListChunker;
 import dev.freno.change.plan.ChangePlan;
+import dev.freno.change.plan.RepeatSafety;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.table.ChunkRows;
@@ -138,7 +139,9 @@ final class ResumeCheck {
         }
         String refusal = describeRefusal(connection, plan, saved, problem);
         // A reload also undoes a script's earlier statements. If those made the rows match, none matches now.
-        if (options.followsOtherJob() || !MissedRowSearch.isPossible(plan, checkpoint)) {
+        // And rows that the job has already incremented may have got keys after the checkpoint.
+        boolean mayChangeRowsTwice = plan.repeatSafety().level() == RepeatSafety.Level.UNSAFE;
+        if (options.followsOtherJob() || mayChangeRowsTwice || !MissedRowSearch.isPossible(plan, checkpoint)) {
             throw new JobStoppedException(refusal);
         }
         return new Outcome(checkpoint, "", refusal);

@@ -6,6 +6,7 @@ import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.SqlFailure;
+import dev.freno.change.syntax.SqlLiterals;
 import dev.freno.change.table.ChunkRows;
 import dev.freno.change.table.Dialect;
 import dev.freno.change.table.RowKey;
@@ -46,6 +47,7 @@ public final class ChildrenFirstDeleter {
     private final Dialect dialect;
     private final ChildTableTree root;
     private final TableKey key;
+    private final SqlLiterals literals;
     private final String from;
     private final String alias;
     private final String where;
@@ -72,6 +74,7 @@ public final class ChildrenFirstDeleter {
             Dialect dialect,
             ChildTableTree root,
             TableKey key,
+            SqlLiterals literals,
             String from,
             String alias,
             String where,
@@ -81,6 +84,7 @@ public final class ChildrenFirstDeleter {
         this.dialect = dialect;
         this.root = root;
         this.key = key;
+        this.literals = literals;
         this.from = from;
         this.alias = alias;
     }
@@ -183,7 +187,8 @@ public final class ChildrenFirstDeleter {
                                 + " make the condition false, add --allow-triggers instead");
             }
             if (hasMatched && !matchesCondition(parent)) {
-                throw countConflictForRetry("the row " + parent.key() + " of " + root.name()
+                String parentKey = key.format(Objects.requireNonNull(parent.key()), literals);
+                throw countConflictForRetry("the row " + parentKey + " of " + root.name()
                         + " stopped matching the condition while its children were deleted");
             }
             return new DeletedRows(counts, false);

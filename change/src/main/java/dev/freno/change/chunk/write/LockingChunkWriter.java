@@ -65,6 +65,7 @@ public final class LockingChunkWriter implements ChunkWriter {
                         dialect,
                         family.childTables(),
                         plan.key(),
+                        plan.literals(),
                         matching.from(),
                         matching.alias(),
                         matching.where(),

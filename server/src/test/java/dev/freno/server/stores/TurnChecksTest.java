@@ -577,6 +577,23 @@ class TurnChecksTest {
         assertPlain(waiting, CheckReason.OK);
     }
 
+    /** Regression: with a lag near the threshold, the first count with room released all waiting workers. */
+    @ParameterizedTest
+    @ValueSource(doubles = {0, 0.6})
+    void workersThatHaveWaitedForThePrimaryStartOnlyUpToItsCapacity(double load) {
+        serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));
+        store.recordReading(HOST, 0, new MetricReading.Value(load * THRESHOLD, now.nanos(), true, null), now);
+        countSessions(store, 4);
+        var workers = IntStream.range(0, 20)
+                .mapToObj(worker -> askForTurn(ARCHIVER, "w" + worker))
+                .toList();
+
+        countSessions(store, 0);
+        advance(10);
+
+        assertThat(workers).filteredOn(CompletableFuture::isDone).hasSize(1 + 4); // the floor, and the room
+    }
+
     @Test
     void workersThatTheLagPacesKeepTheCountsOfSessionsFrequent() {
         serve(new TurnSettings(TurnSettings.Mode.OFF, Set.of(), 4));

@@ -261,7 +261,8 @@ public final class TurnQueue {
             return false;
         }
         Waiter waiter = app.waiters.first();
-        if (store.mayWriteWithoutTurn.test(app.check, verdict)) {
+        // A plain permission takes no room, so all competing workers would start at once.
+        if (!ledger.primary().hasCompetingWorkers(now) && store.mayWriteWithoutTurn.test(app.check, verdict)) {
             replies.add(new Reply(waiter, new TurnAnswer.Plain(verdict)));
         } else if (!waiter.answer.isDone()) {
             double reuseTime = ledger.grantTurn(app.turns, waiter.worker, app.isUnlimited(store.nowNanos), now);

@@ -60,7 +60,10 @@ final class PrimarySessionSampler {
     private boolean isCountCoarse;
     private int listedRows;
 
-    /** Whether no client checks the store, and its primary has a long process list. */
+    /**
+     * Whether no client checks the store, and its primary has a long process list. Never with a capacity, because the next
+     * check needs a recent count.
+     */
     private boolean isRare;
     /** The CPU query that precedes the next count; null until that query has run. */
     private @Nullable TimedQuery cpuQuery;
@@ -140,7 +143,9 @@ final class PrimarySessionSampler {
         }
         boolean wasFrequent = isFrequent;
         boolean wasRare = isRare;
-        isRare = listedRows > SHORT_LIST_ROWS && storeSchedule.demandLevel(nowNanos) == DemandLevel.WATCHED;
+        isRare = capacity == 0
+                && listedRows > SHORT_LIST_ROWS
+                && storeSchedule.demandLevel(nowNanos) == DemandLevel.WATCHED;
         isFrequent = storeSchedule.isLeader()
                 && !countsRarely()
                 && (nowNanos < demandUntilNanos || live.turns().needsFrequentCounts(nowNanos));

@@ -475,6 +475,7 @@ class PrimarySessionSamplerTest {
     /** Regression: with 4,000 idle connections, a store that no client checked read 0.8 MB of process list a second. */
     @Test
     void longProcessListIsReadRarelyUntilAClientChecksTheStore() {
+        setup.turns = TurnSettings.DEFAULT;
         start();
         primary.sessions = new ProbeResult.ActiveSessions(0, false, 4_000);
         advance(65_000);
@@ -482,8 +483,18 @@ class PrimarySessionSamplerTest {
         advance(120_000);
         assertThat(primary.sessionCounts).isEqualTo(3);
 
-        setSessions(primary, CAPACITY);
-        assertThat(check()).isEqualTo(CheckReason.THRESHOLD_AHEAD);
+        assertThat(check()).isEqualTo(CheckReason.OK);
+        assertThat(countsInOneSecond()).isPositive();
+    }
+
+    /** Regression: a first check trusted a count that was up to 3 s old, and was allowed although the primary was full. */
+    @Test
+    void longProcessListIsReadEachSecondIfTheStoreHasACapacity() {
+        start();
+        primary.sessions = new ProbeResult.ActiveSessions(0, false, 4_000);
+        advance(90_000);
+
+        assertThat(List.of(countsInOneSecond(), countsInOneSecond())).containsOnly(1);
     }
 
     /** Starts a node that has never been the leader of a store without a capacity. */

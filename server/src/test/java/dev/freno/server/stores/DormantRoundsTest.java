@@ -12,6 +12,7 @@ import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
+import dev.freno.core.store.StoreSpec;
 import dev.freno.core.store.TurnSettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.ReconnectPolicy;
@@ -83,6 +84,26 @@ class DormantRoundsTest {
     private void makeProbesLate() {
         store.budget.recordWakeUp(300 * MILLI);
         store.budget.update(2, 2, store.now);
+    }
+
+    /** Regression: each round restarted the recovery period, so the store refused writes until a client woke it. */
+    @Test
+    void recoveryPeriodEndsWhileTheStoreIsDormant() {
+        setup.recovery = new StoreSpec.RecoveryPeriod(1, Duration.ofMinutes(1).toNanos());
+        start();
+        runRound();
+        lagMillis = STALLED;
+        runRound();
+        runRound();
+        lagMillis = 300;
+        runRound();
+        assertThat(reportedVerdict().reason()).isEqualTo(CheckReason.RECOVERING);
+
+        runRound();
+        runRound();
+
+        assertThat(reportedVerdict().reason()).isEqualTo(CheckReason.OK);
+        assertThat(sendFirstCheck()).isEqualTo(CheckReason.OK);
     }
 
     @Test

@@ -63,7 +63,7 @@ final class OverloadRecovery {
             goodSinceNanos = NEVER;
         } else if (aggregates.getFirst() instanceof MetricAggregate.HighestValue first) {
             hasBeenHealthy = true;
-            recordState(first);
+            recordFirstMetric(state.spec().metrics().getFirst(), first, gapNanos);
         }
         return isRecovering;
     }
@@ -77,9 +77,12 @@ final class OverloadRecovery {
         return metric.isTimeLagMetric() ? found.value() - gapNanos / NANOS_PER_SECOND : found.value();
     }
 
-    private void recordState(MetricAggregate.HighestValue first) {
+    private void recordFirstMetric(MetricSpec metric, MetricAggregate.HighestValue first, long gapNanos) {
         if (first.value() > settings.threshold()) {
-            goodSinceNanos = NEVER;
+            // Each round of a dormant store begins with a lag that includes the pause.
+            if (lowerBoundOfMetricValue(metric, first, gapNanos) > settings.threshold()) {
+                goodSinceNanos = NEVER;
+            }
         } else if (goodSinceNanos == NEVER) {
             goodSinceNanos = first.atNanos();
         } else if (first.atNanos() - goodSinceNanos >= settings.nanos()) {

@@ -14,6 +14,7 @@ import dev.freno.server.stores.schedule.IdleStoreSettings;
 import dev.freno.server.stores.schedule.ProbeBudget;
 import dev.freno.server.stores.schedule.ProbePlan;
 import dev.freno.server.stores.schedule.ProbeRounds.Round;
+import dev.freno.server.stores.schedule.Shortage;
 import java.time.Duration;
 
 /**
@@ -29,6 +30,9 @@ final class StoreSchedule {
 
     /** A round costs about as much as continuous probes do in this time. */
     private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The time without checks after which a store that wakes slowly becomes dormant. It covers a nightly job. */
+    private static final Duration SLOW_STORE_IDLE_TIMEOUT = Duration.ofHours(26);
 
     /** The time allowed for a store's first readings, and for a round. A store with a high lag threshold gets more. */
     private static final Duration READINGS_TIMEOUT = Duration.ofSeconds(10);
@@ -170,7 +174,7 @@ final class StoreSchedule {
         if (live.rounds().runningRound() != null && !live.isDormant()) {
             live.demand().assumeCheckAt(now.nanos()); // the client of a waiting check cannot send the next one yet
         }
-        if (mayBecomeDormant() && demandLevel(now.nanos()) == DemandLevel.WATCHED && live.becomeDormant(now)) {
+        if (mayBecomeDormant() && isIdle(now.nanos()) && live.becomeDormant(now)) {
             // The budget's dormancy has no events, because hundreds of stores can enter and leave it each second.
             isDormancyPublished = !budget.requiresDormancy();
             if (isDormancyPublished) {
@@ -178,6 +182,18 @@ final class StoreSchedule {
                         new Event.StoreBecameIdle(live.key(), config.probe().dormantInterval()));
             }
         }
+    }
+
+    /**
+     * A store that cannot wake within the wait of a check would refuse each run of a job that checks only now and then. The
+     * cause can be a slow inventory, or a replica that is a few seconds behind but within its threshold.
+     */
+    private boolean isIdle(long nowNanos) {
+        boolean staysAwakeLonger = live.rounds().wasLastWakeLate()
+                && budget.limits().shortage() == Shortage.NONE
+                && !IdleStoreSettings.hasDormantInterval(config);
+        long timeoutNanos = staysAwakeLonger ? SLOW_STORE_IDLE_TIMEOUT.toNanos() : budget.idleTimeoutNanos();
+        return live.demand().level(timeoutNanos, nowNanos) == DemandLevel.WATCHED;
     }
 
     /** Keeps a store awake that replaces an awake one in a reload. */

@@ -86,6 +86,27 @@ class DormantRoundsTest {
         store.budget.update(2, 2, store.now);
     }
 
+    /** Regression: a job that checked once in a few minutes was refused each time, although the lag was within the threshold. */
+    @Test
+    void storeThatWakesTooSlowlyStaysAwakeUnlessTheNodeLacksCpu() {
+        setup.threshold = 5;
+        lagMillis = 2000;
+        start();
+        runRound();
+        store.advanceTime(PAUSE);
+        assertThat(sendFirstCheck()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+
+        store.advanceTime(Duration.ofMinutes(2));
+        assertThat(store.live.isDormant()).isFalse();
+        assertThat(store.allowsWrites()).isTrue();
+
+        store.advanceTime(Duration.ofMinutes(2));
+        store.budget.recordWakeUp(300 * MILLI);
+        store.budget.update(2400, 2, store.now);
+        store.advanceTime(Duration.ofSeconds(1));
+        assertThat(store.live.isDormant()).isTrue();
+    }
+
     /** Regression: each round restarted the recovery period, so the store refused writes until a client woke it. */
     @Test
     void recoveryPeriodEndsWhileTheStoreIsDormant() {

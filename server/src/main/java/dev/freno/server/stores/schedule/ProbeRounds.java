@@ -31,6 +31,7 @@ public final class ProbeRounds {
 
     private volatile @Nullable Round running;
     private volatile boolean isDormant;
+    private volatile boolean wasLastWakeLate;
 
     /** Null unless this node is a follower. A check can find that the node is the leader before the store is notified. */
     private volatile @Nullable CompletableFuture<Void> nextElection;
@@ -215,6 +216,7 @@ public final class ProbeRounds {
             return;
         }
         if (round.followsPause()) {
+            wasLastWakeLate |= round.cause == Cause.FIRST_CHECK;
             round.waitEnd.complete(null);
         } else {
             finishRound(round, nowNanos);
@@ -238,6 +240,7 @@ public final class ProbeRounds {
             return false;
         }
         isDormant = true;
+        wasLastWakeLate = false;
         pausedNanos = nowNanos;
         return true;
     }
@@ -300,6 +303,11 @@ public final class ProbeRounds {
     public boolean isRoundAfterPauseRunning() {
         Round round = running;
         return round != null && round.followsPause();
+    }
+
+    /** Returns whether the store is awake, and the check that woke it had to be answered before the round was complete. */
+    public boolean wasLastWakeLate() {
+        return wasLastWakeLate;
     }
 
     /** Returns whether the check that has woken the store is still waiting. */

@@ -166,7 +166,7 @@ final class ManyStoresPrinter {
         return wrap(subject + state + highestLoad, "");
     }
 
-    /** Returns the line about the stores whose verdict is old or missing, because no app asks them. */
+    /** Returns the line about the dormant stores, whose verdicts are old or missing. */
     private List<String> describeDormantStores() {
         List<StoreStatusView> stores = node.stores();
         List<Long> probeTimes = stores.stream()
@@ -184,7 +184,10 @@ final class ManyStoresPrinter {
         long dormant = probeTimes.size() + notProbed;
         return dormant == 0
                 ? List.of()
-                : wrap("No app asks " + dormant + " of the stores: " + String.join(", and ", parts), "");
+                : wrap(
+                        dormant + " of the stores " + (dormant == 1 ? "is" : "are") + " dormant: "
+                                + String.join(", and ", parts),
+                        "");
     }
 
     /** A store without a value counts as the worst. */

@@ -135,7 +135,7 @@ class StatusOfManyStoresTest {
 
         assertThat(runStatus(fields))
                 .startsWith("No store refuses writes, but 100 of 400 have not been probed yet.")
-                .contains("300 stores accept writes", "last probed up to 40 s ago");
+                .contains("300 stores accept writes", "400 of the stores are dormant: last probed up to 40 s ago");
         assertThat(runStatus(fields, "--store", "shard1")).containsPattern("accepts .* last probed 40 s ago");
         assertThat(runStatus(fields, "--store", "shard400")).containsPattern("unknown .* not probed yet");
     }

@@ -73,14 +73,14 @@ export const storeLinks = (names, most = 5) => [...links(names.slice(0, most), t
 export const isNotProbedYet = store => store.dormant === true && store.probedAt == null && store.reason === 'NOT_COLLECTED_YET'
 export const refuses = store => store.reason !== 'OK' && !isNotProbedYet(store)
 /** A sentence after a space if the store is dormant, because its verdict can then be a minute old. */
-export const age = ({ probedAt }, now) => probedAt != null && ` No app asks this store, so it was last probed ${span(now - probedAt)} ago.`
+export const age = ({ probedAt }, now) => probedAt != null && ` This store is dormant, and was last probed ${span(now - probedAt)} ago.`
 export const sign = store => !refuses(store) ? 'ok' : store.value == null ? 'failing' : 'behind'
 
 /** What goes on with a host, as the end of a sentence; for a failure it comes from the server: "does not answer". */
 const how = ({ value, failure }, { unit }) => failure ?? (unit === 's' ? `is ${amount(value, unit)} behind` : `is at ${amount(value, unit)}`)
 export function cause(store) {
   const detail = store.hosts?.find(host => host.name === store.host)?.detail, why = detail ? ` (${detail})` : ''
-  if (isNotProbedYet(store)) return 'No app asks this store, and it has not been probed yet.'
+  if (isNotProbedYet(store)) return 'This store is dormant, and has not been probed yet.'
   if (store.failure) return store.host ? `${store.host} ${store.failure}${why}.` : `${capital(store.failure)}.`
   if (store.value == null) return `${store.message || 'There is no value yet'}.`
   if (store.reason === 'RECOVERING') return `It was behind, and has not been well for long enough. Now ${store.host} ${how(store, store)}${why}.`

@@ -57,6 +57,7 @@ final class BackendConnector {
     private @Nullable FutureTask<InetAddress> lookup;
     private @Nullable SQLException loginFailure;
     private final Backoff backoff = new Backoff();
+    private final BackendLoginHistory logins = new BackendLoginHistory();
 
     /**
      * Validates the backend settings without connecting.
@@ -113,14 +114,21 @@ final class BackendConnector {
         }
     }
 
+    /**
+     * Only logins whose password is in doubt count towards the connection budget, because MySQL's {@code connection_control}
+     * can hold those for half an hour. Any other login that hangs must not delay the next one, which may reach a new primary.
+     */
     private MySqlConnection logIn(Duration timeout) throws SQLException {
-        return connections.call(() -> {
-            try {
-                return new MySqlConnector(account, timeout, loginTimeout, MAX_ANSWER_BYTES, moments).connect(address);
-            } catch (IOException unreachable) {
-                throw new SQLException(unreachable);
-            }
-        });
+        return logins.hasPasswordWorked() ? openSession(timeout) : connections.call(() -> openSession(timeout));
+    }
+
+    private MySqlConnection openSession(Duration timeout) throws SQLException {
+        LoginTimeout forLogin = logins.expectsQuickLogin(nowNanos()) ? LoginTimeout.LIKE_A_QUERY : loginTimeout;
+        try {
+            return new MySqlConnector(account, timeout, forLogin, MAX_ANSWER_BYTES, moments).connect(address);
+        } catch (IOException unreachable) {
+            throw new SQLException(unreachable);
+        }
     }
 
     /**
@@ -140,6 +148,11 @@ final class BackendConnector {
 
     private synchronized void recordConnectAttempt(long beganNanos, @Nullable SQLException error) {
         ReconnectPolicy retry = error == null ? ReconnectPolicy.SOON : chooseBackoff(MySqlFailure.of(error));
+        if (error == null) {
+            logins.recordSuccess(nowNanos() - beganNanos);
+        } else {
+            logins.recordFailure(beganNanos, retry.needsOperatorAction());
+        }
         if (retry == ReconnectPolicy.SOON) {
             loginFailure = null;
             backoff.reset();

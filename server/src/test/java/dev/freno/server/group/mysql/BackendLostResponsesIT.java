@@ -2,6 +2,8 @@ package dev.freno.server.group.mysql;
 
 import static dev.freno.lab.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand.ThrottleApp;
@@ -14,6 +16,7 @@ import dev.freno.server.group.CommandResult;
 import dev.freno.server.group.MovableMoments;
 import dev.freno.server.group.RecordingGroupListener;
 import dev.freno.server.group.mysql.LeaseElection.DuplicateNameDetector;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -63,6 +66,24 @@ final class BackendLostResponsesIT {
 
     private static void awaitLeading(MySqlGroup group) {
         eventually("it leads", SOON, group::isLeader);
+    }
+
+    /** Regression: after three such logins, the node tried no further one for an hour, and the group had no leader. */
+    @Test
+    void loginsThatHangDoNotBlockLaterOnesOnceThePasswordHasWorked() throws Exception {
+        try (ResponseDroppingProxy network = new ResponseDroppingProxy(fixture.server.port())) {
+            var settings = fixture.settings(network.port(), false);
+            BackendConnector backend = new BackendConnector(settings, Duration.ZERO, moments);
+            backend.connect(SOON).abort();
+
+            for (int login = 0; login < 3; login++) {
+                network.dropResponseTo(settings.user());
+                assertThatThrownBy(() -> backend.connect(Duration.ofSeconds(1))).isInstanceOf(SQLException.class);
+                moments.moveMonotonicClock(Duration.ofMinutes(1));
+            }
+
+            assertThatNoException().isThrownBy(() -> backend.connect(SOON).abort());
+        }
     }
 
     @Test

@@ -245,12 +245,18 @@ abstract class ReloadContract extends ConcurrentWritesFixture {
     }
 
     /** Regression: no row before the checkpoint matched, so the job continued, and incremented rows a second time. */
-    @Test
-    void incrementIsRefusedAfterItsRowsHaveGotHigherKeysInANewTable() throws SQLException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void incrementIsRefusedAfterItsRowsHaveGotHigherKeysInANewTable(boolean hasJoin) throws SQLException {
         createFlags(false);
         executeSql("ALTER TABLE flags RENAME TO loaded");
         createFlags(false);
-        ChangeTask increment = new ChangeTask.Update("flags", "flag = flag + 1", "flag < 5");
+        String join = isPostgres()
+                ? "UPDATE flags f SET flag = flag + 1 FROM numbers WHERE n = f.id AND"
+                : "UPDATE flags f JOIN numbers ON n = f.id SET f.flag = f.flag + 1 WHERE";
+        ChangeTask increment = hasJoin
+                ? new ChangeTask.Statements("flags", List.of(join + " f.flag < 5 AND f.{chunk}"))
+                : new ChangeTask.Update("flags", "flag = flag + 1", "flag < 5");
         runOneChunk(createJob(increment));
         executeSql(
                 "UPDATE loaded SET flag = 7 WHERE id <= 100",

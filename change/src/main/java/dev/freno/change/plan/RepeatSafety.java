@@ -10,10 +10,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param guardCondition for {@link Level#IF_CHANGED_ROWS_STOP_MATCHING}, the terms of the condition that have the same
  *     value for all updated rows; otherwise empty
+ * @param onlyOverwrites whether statements that are otherwise {@link Level#UNSAFE} only set columns to constants,
+ *     as {@code SET state = 'queued'} with a join does
  * @param doneMark how to tell the rows that an update has yet to change; null if their values do not show that
  */
 public record RepeatSafety(
-        Level level, String guardCondition, @Nullable DoneMark doneMark) {
+        Level level,
+        String guardCondition,
+        boolean onlyOverwrites,
+        @Nullable DoneMark doneMark) {
+    public RepeatSafety(Level level, String guardCondition, @Nullable DoneMark doneMark) {
+        this(level, guardCondition, false, doneMark);
+    }
+
     public RepeatSafety(Level level, String guardCondition) {
         this(level, guardCondition, null);
     }
@@ -46,6 +55,11 @@ public record RepeatSafety(
     /** Whether running the job twice has the same result as running it once. */
     public boolean givesSameResult() {
         return level == Level.SAME_RESULT;
+    }
+
+    /** Whether a row that the job meets again may get a second increment, or a second copy. */
+    public boolean mayAccumulate() {
+        return level == Level.UNSAFE && !onlyOverwrites;
     }
 
     /** Whether a second run certainly does no harm to the rows that the first run has processed. */

@@ -11,7 +11,6 @@ import dev.freno.change.chunk.TableReloadDetector;
 import dev.freno.change.chunk.TableReloadDetector.Finding;
 import dev.freno.change.chunk.find.KeyListChunker;
 import dev.freno.change.plan.ChangePlan;
-import dev.freno.change.plan.RepeatSafety;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.table.ChunkRows;
@@ -140,8 +139,9 @@ final class ResumeCheck {
         String refusal = describeRefusal(connection, plan, saved, problem);
         // A reload also undoes a script's earlier statements. If those made the rows match, none matches now.
         // And rows that the job has already incremented may have got keys after the checkpoint.
-        boolean mayChangeRowsTwice = plan.repeatSafety().level() == RepeatSafety.Level.UNSAFE;
-        if (options.followsOtherJob() || mayChangeRowsTwice || !MissedRowSearch.isPossible(plan, checkpoint)) {
+        if (options.followsOtherJob()
+                || plan.repeatSafety().mayAccumulate()
+                || !MissedRowSearch.isPossible(plan, checkpoint)) {
             throw new JobStoppedException(refusal);
         }
         return new Outcome(checkpoint, "", refusal);

@@ -191,10 +191,23 @@ public final class RepeatAnalyzer {
                 areRowsGone |= deletesAllRowsOf(later, statement);
             }
             if (!areRowsGone) {
-                return new RepeatSafety(Level.UNSAFE, "");
+                return new RepeatSafety(Level.UNSAFE, "", onlyAssignConstants(statements), null);
             }
         }
         return new RepeatSafety(Level.PROCESSED_ROWS_ARE_GONE, "");
+    }
+
+    private boolean onlyAssignConstants(List<ChunkedStatement> statements) throws SQLException {
+        boolean isProven = effects.triggers().isEmpty()
+                && effects.writes().stream().allMatch(write -> write.event() == TriggerEvent.UPDATE);
+        for (ChunkedStatement statement : statements) {
+            for (ChunkedStatement.Target target : statement.targets()) {
+                for (Assignment assignment : target.assignments()) {
+                    isProven &= statement.readsNoColumn(assignment.value());
+                }
+            }
+        }
+        return isProven;
     }
 
     /** Whether each {@code {chunk}} of a statement is in a {@code DELETE}, as in {@code WITH gone AS (DELETE …) INSERT …}. */

@@ -11,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ public class DatabaseSocket extends Socket {
     private volatile boolean hasReceivedData;
     private volatile boolean isResponseOverdue;
     private volatile boolean hasServerClosed;
+    private final AtomicReference<@Nullable Runnable> failedLoginCallback = new AtomicReference<>();
 
     @Override
     public void connect(SocketAddress server, int millis) throws IOException {
@@ -145,8 +147,14 @@ public class DatabaseSocket extends Socket {
         place = taken;
     }
 
+    /** Sets a callback that runs once if the socket is closed before {@link #markLoggedIn}; null for none. */
+    final void setFailedLoginCallback(@Nullable Runnable callback) {
+        failedLoginCallback.set(callback);
+    }
+
     /** Records that the database login has completed. */
     void markLoggedIn() {
+        setFailedLoginCallback(null);
         ConnectionPlace held = place;
         if (held != null && !held.recordLogin()) {
             place = null;
@@ -198,6 +206,10 @@ public class DatabaseSocket extends Socket {
 
     @Override
     public void close() {
+        Runnable callback = failedLoginCallback.getAndSet(null);
+        if (callback != null) {
+            callback.run();
+        }
         ConnectionPlace held = place;
         if (held == null) {
             closeAtOnce();

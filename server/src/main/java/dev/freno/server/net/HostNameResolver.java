@@ -53,6 +53,11 @@ public final class HostNameResolver {
         PREFERRED.put(server, address);
     }
 
+    /** Makes {@link #resolveAll} follow the resolver's order again, if this address is the preferred one. */
+    static void forgetAddress(InstanceKey server, SocketAddress address) {
+        PREFERRED.remove(server, address);
+    }
+
     /**
      * Resolves a host name with the system resolver. A virtual thread delegates the look-up to a platform thread,
      * because a blocked look-up pins its carrier, and a few slow look-ups would stall all virtual threads.

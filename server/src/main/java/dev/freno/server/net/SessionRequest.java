@@ -50,6 +50,8 @@ public record SessionRequest(
             try {
                 socket.connect(address, connectTimeoutMillis());
                 HostNameResolver.preferAddress(server, address);
+                // A proxy that has lost its server still accepts connections.
+                socket.setFailedLoginCallback(() -> HostNameResolver.forgetAddress(server, address));
                 return socket;
             } catch (IOException unreachable) {
                 if (place != null) {
@@ -81,7 +83,9 @@ public record SessionRequest(
     /** Opens the second connection with which a driver cancels a statement. */
     DatabaseSocket connectForCancellation() throws IOException {
         try {
-            return connect(DatabaseSocket::new);
+            DatabaseSocket socket = connect(DatabaseSocket::new);
+            socket.setFailedLoginCallback(null); // a cancellation has no login
+            return socket;
         } catch (SQLException exhausted) {
             throw new IOException(exhausted.getMessage(), exhausted);
         }

@@ -113,6 +113,8 @@ public final class FrenoServer implements AutoCloseable {
             throws GroupStartException, StartException {
         shortenDnsCaching();
         loadSlowClassesInBackground(config);
+        shutdown.add("watchdog of virtual threads", new VirtualThreadWatchdog(VirtualThreadWatchdog.INTERVAL))
+                .start();
         int cores = Runtime.getRuntime().availableProcessors();
         int checkLoops = HttpApi.defaultEventLoopCount(cores);
         Vertx vertx = createVertx(checkLoops + 1, moments, shutdown);

@@ -42,6 +42,7 @@ LOAD_STATEMENT = re.compile(r"\bLOAD\s+DATA\b|\bFROM\s+P?STDIN\b", re.IGNORECASE
 LOAD_DATA = re.compile(r"\bLOAD\s+DATA\b", re.IGNORECASE)
 COPY_CSV = re.compile(r"\bFROM\s+P?STDIN\b.*\bCSV\b", re.IGNORECASE | re.DOTALL)
 COPY_QUOTING_CLAUSE = re.compile(r"\b(QUOTE|ESCAPE)(\s+AS)?\s*E?'", re.IGNORECASE)
+QUOTE_AS_ESCAPE_CLAUSE = re.compile(r"""ESCAPED\s+BY\s*'\\?"'""", re.IGNORECASE)
 
 
 class Part(NamedTuple):
@@ -60,19 +61,20 @@ class InnerQuotes(Enum):
 
 
 def find_stated_separator(command: list[str], first_line: bytes) -> bytes | None:
-    """Ignores a longer separator that the input lacks, such as a shell variable or an escape sequence."""
+    """Ignores what the shell may replace and the input lacks: a variable, an escape sequence, or a quote's backslash."""
     arguments = " ".join(command)
     if any(map(COPY_CSV.search, command)) and "DELIMITER" not in arguments.upper():
         return b","
     clause = SEPARATOR_CLAUSE.search(arguments)
     text = os.fsencode(clause[1].replace(r"\t", "\t")) if clause else b""
-    return re.escape(text) if len(text) == 1 or (text and text in first_line) else None
+    is_literal = len(text) == 1 and text != b"\\"
+    return re.escape(text) if is_literal or (text and text in first_line) else None
 
 
 def find_inner_quotes(command: list[str]) -> InnerQuotes:
     arguments = " ".join(command)
     if LOAD_DATA.search(arguments):
-        return InnerQuotes.KEEP
+        return InnerQuotes.REFUSE if QUOTE_AS_ESCAPE_CLAUSE.search(arguments) else InnerQuotes.KEEP
     has_default_quoting = any(map(COPY_CSV.search, command)) and not COPY_QUOTING_CLAUSE.search(arguments)
     return InnerQuotes.ENCLOSE if has_default_quoting else InnerQuotes.REFUSE
 
@@ -94,12 +96,12 @@ def remove_quoted_values(row: bytes, separator: bytes) -> bytes:
 
 
 def enclose_inner_quotes(row: bytes, separator: bytes) -> bytes:
-    """Leaves out values such as 5" disk, or "a" after a space, which may be quoted values that are written wrongly."""
+    """Leaves out what may be a wrongly quoted value: 5" disk, or "a" after a space or a byte order mark."""
 
     def enclose(field: re.Match[bytes]) -> bytes:
         start, value = field.groups()
         has_pairs = b'"' in value and value.count(b'"') % 2 == 0
-        is_literal = has_pairs and not re.search(rb'^[\s=]*"|[\r\n]', value)
+        is_literal = has_pairs and not re.search(rb'^(?:\xef\xbb\xbf)?[\s=]*"|[\r\n]', value)
         return start + b'"' + value.replace(b'"', b'""') + b'"' if is_literal else field[0]
 
     return re.sub(rb'(?s)(^|%b)("[^"]*(?:""[^"]*)*"|(?:(?!%b).)*)' % (separator, separator), enclose, row)

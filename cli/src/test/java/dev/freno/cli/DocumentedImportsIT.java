@@ -218,11 +218,32 @@ class DocumentedImportsIT {
             id,note\\n1;"a,b";c       | line 2: a quotation mark
             id,note\\n1,5" a\\n2,3" b | line 2: a quotation mark
             id;note\\n1;"a"           | lacks the separator
+            id,note\\n\\357\\273\\277"id",note | line 2: a quotation mark
             """)
     void csvScriptRefusesQuotationMarksThatMayEncloseAValue(String file, String cause) throws IOException {
         runScript(expectingFailure(
                 "printf '" + file + "' | python3 load_csv.py --header=id,note import main1 sh -c cat 'from stdin csv'",
                 cause));
+    }
+
+    /** Regression: LOAD DATA stored {"a":""} with one quotation mark less. */
+    @Test
+    void csvScriptRefusesInnerQuotationMarksThatTheStatementTreatsAsEscapes() throws IOException {
+        Files.writeString(directory.resolve("orders.csv"), "1,{\"a\":\"\"},x\n");
+        Files.writeString(directory.resolve("load.sql"), "LOAD DATA FIELDS TERMINATED BY ',' ESCAPED BY '\"'");
+
+        runScript(expectingFailure(
+                "python3 load_csv.py import main1 sh -c cat \"$(cat load.sql)\" <orders.csv", "a quotation mark"));
+    }
+
+    /** Regression: in a statement that was quoted for ssh or su, the backslash was taken for the separator. */
+    @Test
+    void csvScriptLoadsWithAStatementThatIsQuotedForAnotherShell() throws IOException {
+        Files.writeString(directory.resolve("orders.csv"), "1,\"a\",b\n");
+        Files.writeString(directory.resolve("load.sql"), "'COPY t FROM STDIN (FORMAT csv, DELIMITER '\\'','\\'')'");
+
+        assertThat(runScript("python3 load_csv.py import main1 sh -c cat \"$(cat load.sql)\" <orders.csv"))
+                .containsExactly("1,\"a\",b");
     }
 
     /** Regression: such files lost rows without an error. */

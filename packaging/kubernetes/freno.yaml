@@ -107,7 +107,7 @@ spec:
       containers:
         - name: freno
           # Machines cache an image by its tag, so push each build of your own under a new tag.
-          image: registry.example.com/freno:1.10.0
+          image: registry.example.com/freno:1.11.0
           args: [serve, --config, /etc/freno/freno.conf.json]
           env:
             - name: POD_NAME

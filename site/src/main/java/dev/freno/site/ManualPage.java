@@ -29,7 +29,7 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("Start", "docs/start.md", "Tutorial"),
             new ManualPage("Start", "docs/rights.md", "Accounts and rights"),
             new ManualPage("Start", "docs/supported.md", "Supported databases"),
-            new ManualPage("Start", "docs/comparison.md", "Other throttlers"),
+            new ManualPage("Start", "COMPARISON.md", "Other throttlers"),
             new ManualPage("Let jobs ask", "docs/clients.md", "Your own code"),
             new ManualPage("Let jobs ask", "docs/turns.md", "Many workers and turns"),
             new ManualPage("Let jobs ask", "docs/primary.md", "Protect the primary"),
@@ -70,10 +70,9 @@ record ManualPage(String chapter, String file, String label) {
             new ManualPage("Reference", RECIPES, "Recipes"),
             new ManualPage("Reference", "docs/logins.md", "Logins"),
             new ManualPage("Reference", "docs/limits.md", "Limits"),
-            new ManualPage("Reference", "docs/performance.md", "Performance"),
+            new ManualPage("Reference", "BENCHMARKS.md", "Benchmarks"),
             new ManualPage("Reference", "docs/compatibility.md", "Differences from the original"),
             new ManualPage("Reference", "docs/glossary.md", "Glossary"),
-            new ManualPage("Appendix", "BENCHMARKS.md", "Benchmarks"),
             new ManualPage("Appendix", "OLDER-RELEASES.md", "Older releases"),
             new ManualPage("Appendix", "DIFFERENCES.md", "Further differences"));
 

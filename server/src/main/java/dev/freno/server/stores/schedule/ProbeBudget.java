@@ -90,7 +90,7 @@ public final class ProbeBudget {
      */
     public void update(int servers, int awakeServers, long nowNanos) {
         long latestDelayNanos = meter.endPeriod();
-        delay = meter.summarizeRecentPeriods();
+        delay = meter.summarizeRecentPeriods(nowNanos);
 
         Shortage shortage = limits.shortage();
         if (latestDelayNanos >= SHORTAGE_DELAY_NANOS

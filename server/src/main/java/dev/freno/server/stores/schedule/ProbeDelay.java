@@ -16,12 +16,13 @@ import java.time.Duration;
  *
  * @param peakNanos the highest delay of the last few seconds, which can have made a healthy store refuse writes
  * @param typicalNanos the median delay of the last few seconds, which a single pause of the process does not raise
+ * @param recurringForNanos for how long the probes have been late at least every few seconds; 0 if they are not late
  */
-public record ProbeDelay(long peakNanos, long typicalNanos) {
-    public static final ProbeDelay NONE = new ProbeDelay(0, 0);
+public record ProbeDelay(long peakNanos, long typicalNanos, long recurringForNanos) {
+    public static final ProbeDelay NONE = new ProbeDelay(0, 0, 0);
 
     /** From this delay on, reports say that the node lacks CPU. */
-    private static final long LATE_NANOS = Duration.ofMillis(100).toNanos();
+    static final long LATE_NANOS = Duration.ofMillis(100).toNanos();
 
     /** The proof of a low lag needs a probe of the primary and one of the replica, and each waits for a CPU repeatedly. */
     private static final int DELAYS_PER_PROOF = 6;
@@ -33,9 +34,10 @@ public record ProbeDelay(long peakNanos, long typicalNanos) {
         return typicalNanos >= LATE_NANOS;
     }
 
-    /** Returns whether a refusal of this duration can be the node's: a single delay cannot explain one that began earlier. */
+    /** Returns whether a refusal of this duration can be the node's: delays cannot explain one that began before them. */
     public boolean mayHaveCausedRefusalOf(long durationNanos) {
-        return isLasting() || durationNanos < ProbeDelayMeter.PERIODS * ProbeBudget.UPDATE_INTERVAL.toNanos();
+        return isLasting()
+                || durationNanos < recurringForNanos + ProbeDelayMeter.PERIODS * ProbeBudget.UPDATE_INTERVAL.toNanos();
     }
 
     /** Returns whether probes have just been so late that a healthy server can seem not to answer. */

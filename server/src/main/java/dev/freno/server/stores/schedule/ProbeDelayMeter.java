@@ -7,10 +7,13 @@ import java.util.concurrent.atomic.LongAdder;
 final class ProbeDelayMeter {
     static final int PERIODS = 9;
 
+    private static final long NOT_LATE = Long.MAX_VALUE;
+
     private final LongAdder totalNanos = new LongAdder();
     private final LongAdder wakeUps = new LongAdder();
     private final long[] meanNanos = new long[PERIODS];
     private int oldest;
+    private long firstLateNanos = NOT_LATE;
 
     void recordWakeUp(long delayNanos) {
         totalNanos.add(delayNanos);
@@ -26,9 +29,15 @@ final class ProbeDelayMeter {
         return mean;
     }
 
-    ProbeDelay summarizeRecentPeriods() {
+    ProbeDelay summarizeRecentPeriods(long nowNanos) {
         long[] sorted = meanNanos.clone();
         Arrays.sort(sorted);
-        return new ProbeDelay(sorted[PERIODS - 1], sorted[PERIODS / 2]);
+        long peakNanos = sorted[PERIODS - 1];
+        if (peakNanos < ProbeDelay.LATE_NANOS) {
+            firstLateNanos = NOT_LATE;
+            return new ProbeDelay(peakNanos, sorted[PERIODS / 2], 0);
+        }
+        firstLateNanos = Math.min(firstLateNanos, nowNanos);
+        return new ProbeDelay(peakNanos, sorted[PERIODS / 2], nowNanos - firstLateNanos);
     }
 }

@@ -99,6 +99,23 @@ class ProbeBudgetTest {
         assertThat(budget.limits()).isEqualTo(new ProbeBudget.Limits(Shortage.NONE, 15 * MILLI));
     }
 
+    /** Regression: a node whose probes were late in bursts advised a promotion once a store had refused for five seconds. */
+    @Test
+    void recurringDelaysExplainARefusalThatHasBegunSinceTheFirstOfThem() {
+        for (int burst = 0; burst < 10; burst++) {
+            run(ProbeBudget.UPDATE_INTERVAL, 300, 12, 12);
+            run(Duration.ofMillis(1500), 60, 12, 12);
+        }
+
+        assertThat(budget.delay().isLasting()).isFalse();
+        assertThat(budget.delay().mayHaveCausedRefusalOf(19_000 * MILLI)).isTrue();
+        assertThat(budget.delay().mayHaveCausedRefusalOf(30_000 * MILLI)).isFalse();
+
+        run(Duration.ofSeconds(5), 1, 12, 12);
+        run(ProbeBudget.UPDATE_INTERVAL, 300, 12, 12);
+        assertThat(budget.delay().mayHaveCausedRefusalOf(10_000 * MILLI)).isFalse();
+    }
+
     @Test
     void onePauseOfTheProcessExplainsTimeoutsButIsNoLastingDelay() {
         run(ProbeBudget.UPDATE_INTERVAL, 5_000, 12, 12);

@@ -61,7 +61,7 @@ class InnerQuotes(Enum):
 
 
 def find_stated_separator(command: list[str], first_line: bytes) -> bytes | None:
-    """Ignores what the shell may replace and the input lacks: a variable, an escape sequence, or a quote's backslash."""
+    """Ignores a shell variable, an escape sequence or a quote's backslash, unless the input has that text."""
     arguments = " ".join(command)
     if any(map(COPY_CSV.search, command)) and "DELIMITER" not in arguments.upper():
         return b","

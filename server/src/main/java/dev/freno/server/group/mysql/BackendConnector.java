@@ -114,12 +114,10 @@ final class BackendConnector {
         }
     }
 
-    /**
-     * Only logins whose password is in doubt count towards the connection budget, because MySQL's {@code connection_control}
-     * can hold those for half an hour. Any other login that hangs must not delay the next one, which may reach a new primary.
-     */
     private MySqlConnection logIn(Duration timeout) throws SQLException {
-        return logins.hasPasswordWorked() ? openSession(timeout) : connections.call(() -> openSession(timeout));
+        return logins.takeLoginBeyondBudget(nowNanos())
+                ? openSession(timeout)
+                : connections.call(() -> openSession(timeout));
     }
 
     private MySqlConnection openSession(Duration timeout) throws SQLException {

@@ -2,6 +2,7 @@ package dev.freno.server.group.mysql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class BackendLoginHistoryTest {
@@ -30,14 +31,23 @@ class BackendLoginHistoryTest {
     }
 
     @Test
-    void onlyARefusalPutsThePasswordInDoubt() {
-        assertThat(logins.hasPasswordWorked()).isFalse();
+    void budgetAppliesAgainOnlyAfterARefusal() {
+        assertThat(logins.takeLoginBeyondBudget(0)).isFalse();
         logins.recordSuccess(0);
         logins.recordFailure(SECOND, false);
-        assertThat(logins.hasPasswordWorked()).isTrue();
+        assertThat(logins.takeLoginBeyondBudget(2 * SECOND)).isTrue();
 
         logins.recordFailure(2 * SECOND, true);
         logins.recordFailure(3 * SECOND, false);
-        assertThat(logins.hasPasswordWorked()).isFalse();
+        assertThat(logins.takeLoginBeyondBudget(3600 * SECOND)).isFalse();
+    }
+
+    /** Regression: a node that had started while the logins hung tried no further one for an hour. */
+    @Test
+    void untestedPasswordGetsAFewLoginsBeyondTheBudget() {
+        logins.recordFailure(0, false);
+
+        assertThat(LongStream.range(0, 3600).filter(second -> logins.takeLoginBeyondBudget(second * SECOND)))
+                .containsExactly(15L, 30L, 60L, 120L, 240L, 480L, 960L, 1920L);
     }
 }

@@ -32,7 +32,7 @@
 
   <properties>
     <!-- The version of all modules; another one for one build by -Drevision=… -->
-    <revision>1.11.0</revision>
+    <revision>2.0.0</revision>
     <java.release>25</java.release>
     <!-- What classes are compiled for; libraries for programs of others are content with less. -->
     <bytecode.release>${java.release}</bytecode.release>

@@ -1,5 +1,5 @@
 # An image with a shell, on a base that others keep patched. In a checkout, after ./freno package:
-#   docker build --pull -f packaging/Dockerfile -t freno:1.11.0 dist/target/packages
+#   docker build --pull -f packaging/Dockerfile -t freno:2.0.0 dist/target/packages
 FROM debian:stable-slim
 ADD freno-*-linux-*.tar.gz /opt
 RUN mv /opt/freno-* /opt/freno && /opt/freno/lib/train && ln -s /opt/freno/bin/freno /usr/bin/freno && \

@@ -34,7 +34,7 @@ import (
 )
 
 // Version of this client.
-const Version = "1.11.0"
+const Version = "2.0.0"
 
 const (
 	timeToAnswer    = 2 * time.Second

@@ -17,7 +17,7 @@ import https from "node:https";
 import { clearTimeout, setTimeout } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 
-export const VERSION = "1.11.0";
+export const VERSION = "2.0.0";
 
 const MILLIS_TO_ANSWER = 2000;
 const MILLIS_PER_QUESTION = 3000;

@@ -35,7 +35,7 @@ from typing import Any, NamedTuple, TypeVar, cast
 from urllib.parse import SplitResult, quote, unquote, urlsplit
 from weakref import WeakKeyDictionary, WeakValueDictionary
 
-__version__ = "1.11.0"
+__version__ = "2.0.0"
 
 _LOG = logging.getLogger("freno")
 _AGENT = f"freno-client/{__version__} Python"

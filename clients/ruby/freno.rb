@@ -15,7 +15,7 @@ require "securerandom"
 # FRENO_URL says where freno answers, http://localhost:9777 without it; commas divide the nodes of a group.
 # With FRENO_URL=off, as in tests, the job writes without asking. FRENO_TOKEN is for nodes that want a login.
 module Freno
-  VERSION = "1.11.0"
+  VERSION = "2.0.0"
 
   # The app must not write, and waiting does not help, or has taken long enough.
   class NotPermitted < StandardError; end

@@ -7,7 +7,7 @@
   <version>1</version>
 
   <properties>
-    <freno.version>1.11.0</freno.version>
+    <freno.version>2.0.0</freno.version>
     <!-- The folder that ./freno package makes, or where you serve it: mvn package -Dfreno.repository=https://… -->
     <freno.repository>file://${project.basedir}/../../dist/target/packages/maven</freno.repository>
     <maven.compiler.release>17</maven.compiler.release>

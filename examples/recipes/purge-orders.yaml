@@ -16,7 +16,7 @@ spec:
           restartPolicy: Never
           containers:
             - name: purge
-              image: freno:1.11.0
+              image: freno:2.0.0
               args: [change, --run-time, 4h, "DELETE FROM orders WHERE created < current_date - interval '90' day"]
               env:
                 - { name: DATABASE_URL, value: "postgresql://job@db1/shop" }

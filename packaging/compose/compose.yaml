@@ -1,11 +1,11 @@
 # Three freno nodes and HAProxy on one machine, to try a group out:
-#   echo "FRENO_GROUP_SECRET=$(docker run --rm freno:1.11.0 group secret)" >.env
+#   echo "FRENO_GROUP_SECRET=$(docker run --rm freno:2.0.0 group secret)" >.env
 #   docker compose up --detach --wait
 #   curl localhost:9777/check/archiver/mysql/main1
 name: freno
 
 x-node: &node
-  image: freno:1.11.0
+  image: freno:2.0.0
   command: [serve, --config, /etc/freno/freno.conf.json]
   environment:
     FRENO_GROUP_SECRET: ${FRENO_GROUP_SECRET:?see the first lines of compose.yaml}

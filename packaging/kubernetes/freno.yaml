@@ -116,7 +116,7 @@ spec:
       containers:
         - name: freno
           # Machines cache an image by its tag, so push each build of your own under a new tag.
-          image: registry.example.com/freno:1.11.0
+          image: registry.example.com/freno:2.0.0
           args: [serve, --config, /etc/freno/freno.conf.json]
           env:
             - name: POD_NAME

@@ -26,7 +26,7 @@ use List::Util  qw(min);
 use POSIX       qw(ceil);
 use Time::HiRes qw(sleep clock_gettime CLOCK_MONOTONIC);
 
-our $VERSION = '1.11.0';
+our $VERSION = '2.0.0';
 
 # The transactions of a chunk share an answer for this long. Where freno gives no turns, small chunks do so, too.
 use constant SECONDS_VALID => 0.1;

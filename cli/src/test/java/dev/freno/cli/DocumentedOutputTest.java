@@ -299,7 +299,7 @@ class DocumentedOutputTest {
     void groupStatusShowsTheNodesThatAreDown() {
         assertThat(groupWithoutLeader()).isEqualTo("""
                 NODE                      VOTES  STATE        TERM  COMMITTED  APPLIED  VERSION  CLOCK
-                freno1.example.com:10008  yes    follower     2     14         14       1.11.0   agrees
+                freno1.example.com:10008  yes    follower     2     14         14       2.0.0    agrees
                 freno2.example.com:10008  yes    unreachable  -     -          -                         connection refused
                 freno3.example.com:10008  yes    unreachable  -     -          -                         connection refused
                 error: the group has no leader
@@ -542,7 +542,7 @@ class DocumentedOutputTest {
     }
 
     private String group() {
-        PeerInfo about = new PeerInfo("1.11.0", Duration.ZERO, false);
+        PeerInfo about = new PeerInfo("2.0.0", Duration.ZERO, false);
         return printed(new RaftGroupReport(
                 List.of(node(1), node(2), node(3)),
                 Map.of(node(1), member("leader"), node(2), member("follower"), node(3), member("follower")),
@@ -556,7 +556,7 @@ class DocumentedOutputTest {
                 List.of(node(1), node(2), node(3)),
                 Map.of(node(1), member("follower"), node(2), silent, node(3), silent),
                 null,
-                Map.of(node(1), new PeerInfo("1.11.0", Duration.ZERO, false))));
+                Map.of(node(1), new PeerInfo("2.0.0", Duration.ZERO, false))));
     }
 
     private String backend() {

@@ -2,6 +2,8 @@
 # Deletes old orders on MySQL or MariaDB, 500 in each turn. Copy the shell client freno-wait
 # into this directory. freno_turn runs its command in a subshell, so a loop that sets a
 # variable uses freno_wait.
+#
+# With binlog_format=STATEMENT, add ORDER BY created, id, so that the replicas delete the same rows.
 
 # shellcheck source=/dev/null
 . ./freno-wait

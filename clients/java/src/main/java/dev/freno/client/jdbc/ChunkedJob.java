@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The job waits for freno's permission before each chunk, outside of transactions, and adapts the chunk size to a
  * target duration. Rows that are inserted or begin to match while the job runs may be missed.
  *
+ * <p>The job sets no lock timeout. It leaves locked rows for later only if your connections have one, and otherwise
+ * waits for the lock.
+ *
  * <p>Immutable and thread-safe.
  */
 public final class ChunkedJob {

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 
 /**
  * Formats the JSON body of a webhook message: {@code text} for display in a chat, and {@code events} in the format of
- * {@code /events}. Stateless.
+ * {@code /events}. The text has Slack's format, which Discord accepts at an address that ends with {@code /slack}.
+ * Stateless.
  */
 final class ChatMessage {
     /** Maximum number of events described in the text of one chat message; further events are only counted. */

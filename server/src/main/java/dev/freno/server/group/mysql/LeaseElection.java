@@ -31,7 +31,10 @@ import org.slf4j.LoggerFactory;
  * the next election. No node releases a row that it did not write.
  */
 final class LeaseElection {
-    /** How long a node may act as leader after it sent a successful lease renewal. */
+    /**
+     * How long a node may act as leader after it sent a successful lease renewal. The clock of a suspended virtual
+     * machine can stop, so two nodes can lead for up to this long after that machine resumes.
+     */
     static final Duration CLAIM_DURATION = Duration.ofSeconds(4);
 
     static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(1);

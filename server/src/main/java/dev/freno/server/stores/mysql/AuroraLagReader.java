@@ -28,7 +28,13 @@ final class AuroraLagReader {
 
     private static final String NOTE = "the reader itself reports, because Aurora has no replication positions";
     private static final String WRITER = "writer";
+
+    /**
+     * If a reader's row has not changed for this long, its probe fails. This applies to a reader that a list of hosts
+     * names by its own endpoint.
+     */
     private static final long STALE_ROW_NANOS = Duration.ofSeconds(5).toNanos();
+
     private static final double NANOS_PER_SECOND = 1e9;
 
     private String lastTimestamp = "";

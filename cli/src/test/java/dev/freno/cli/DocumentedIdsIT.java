@@ -12,11 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code examples/recipes/delete_ids.sh}, with the rights that the script names. */
+/** Runs {@code examples/recipes/delete_ids.sh} and the manual's shorter commands, with the rights that the script names. */
 @NeedsProgram({Program.POSTGRES, Program.PSQL})
 @Tag("slow")
 class DocumentedIdsIT {
@@ -26,15 +27,37 @@ class DocumentedIdsIT {
     @TempDir
     private Path directory;
 
-    /** Regression: the second use also deleted the ids of the first file, and a file without a header lost an id. */
-    @Test
-    void eachUseDeletesTheIdsOfItsOwnFileOrStopsWithTheCause() throws IOException {
+    private String recipe;
+
+    @BeforeEach
+    void createAccountAndTable() {
         lab.primary()
                 .execute(
                         "create role job login password 'secret' in role pg_monitor",
                         "create table orders (id bigint primary key)",
                         "grant select, delete on orders to job",
                         "grant create on schema public to job");
+    }
+
+    @Test
+    void theManualsCommandsDeleteTheIdsOfAPlainFileAndRejectOtherFiles() throws IOException {
+        recipe = DocumentedCommandsIT.blocks().stream()
+                .map(DocumentedCommandsIT.Block::text)
+                .filter(text -> text.contains("ids.csv"))
+                .findFirst()
+                .orElseThrow();
+
+        runRecipe("1\r\n2\r\n", "345");
+        assertThat(runFailingRecipe("id\n3\n")).contains("line 1");
+        assertThat(runFailingRecipe("\uFEFF3\n")).contains("line 1");
+        assertThat(runFailingRecipe("3\n3\n")).contains("duplicate key");
+        runRecipe("4\n", "1235");
+    }
+
+    /** Regression: the second use also deleted the ids of the first file, and a file without a header lost an id. */
+    @Test
+    void eachUseDeletesTheIdsOfItsOwnFileOrStopsWithTheCause() throws IOException {
+        recipe = Recipes.read("delete_ids.sh");
 
         runRecipe("\uFEFF\"Order_ID\"\r\n\"1\"\r\n2\r\n2\r\n\r\n", "345");
         runRecipe("Order number,Reason\n2,\"late,\n3\"\n,\n4,lost\n", "135");
@@ -66,7 +89,6 @@ class DocumentedIdsIT {
         lab.primary().execute("insert into orders select generate_series(1, 5) on conflict do nothing");
         Path folder = Files.createTempDirectory(directory, "use");
         Files.writeString(folder.resolve("ids.csv"), file);
-        String recipe = Recipes.read("delete_ids.sh");
         String url = "postgresql://job:secret@%s:%d/%s"
                 .formatted(
                         lab.primary().host(),

@@ -34,6 +34,8 @@ COMMON_SEPARATORS = re.compile(r"[,;|\t]")
 MISPLACED_QUOTE = re.compile(r'^[\s=\ufeff]*"|\\"')
 # MariaDB reads 3/4/21 as a day of the year 3, and PostgreSQL reads 04/03/2021 by its DateStyle.
 AMBIGUOUS_DATE = re.compile(r" *\d\d?([-/.])\d\d?\1(\d\d|\d{4})(,?[ T]+\d\d?:\d\d.*)? *")
+# With such a line end, LOAD DATA LOCAL takes a whole chunk for one row, and drops the other rows with only a warning.
+CARRIAGE_RETURN_AS_LINE_END = re.compile(r"terminated\s+by\W*(\\r|0x0d|x'0d)", re.IGNORECASE)
 QUOTING_ADVICE = 'Enclose the whole value in ", and write each " inside it twice'
 
 
@@ -159,6 +161,8 @@ def main() -> None:
     if len(arguments) < 3 or len(separator) != 1:
         sys.exit(__doc__)
     app, store, *command = arguments
+    if CARRIAGE_RETURN_AS_LINE_END.search(" ".join(command)):
+        sys.exit("error: rows are sent with a line feed. Write LINES TERMINATED BY '\\n', also for a file with CRLF")
     csv.field_size_limit(MAX_VALUE_CHARACTERS)
     # Bytes that are not UTF-8 pass unchanged: the server judges them by the statement's character set.
     with open(sys.stdin.fileno(), encoding="utf-8-sig", errors="surrogateescape", newline="") as lines:

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the scripts in {@code examples/recipes} that load a dump or a CSV file, or write an archive. */
 @NeedsProgram(Program.PYTHON)
@@ -199,6 +200,22 @@ class DocumentedImportsIT {
     void csvScriptNamesWhyItCannotLoadAFile(String file, String cause) throws IOException {
         Files.writeString(directory.resolve("orders.csv"), insertControlCharacters(file));
         runScript(expectingFailure("python3 load_csv.py --header=id,note import main1 cat <orders.csv", cause));
+    }
+
+    /** Regression: a LOAD DATA that expected the file's CRLF got LF, and loaded one row of each chunk with status 0. */
+    @ParameterizedTest
+    @ValueSource(strings = {"LINES TERMINATED BY '\\r\\n'", "lines terminated by 0x0D0A", "terminated  by '\\r'"})
+    void csvScriptRefusesAStatementThatExpectsCarriageReturns(String clause) throws IOException {
+        runScript(expectingFailure(
+                "python3 load_csv.py import main1 sh -c cat \"" + clause + "\" <orders.csv", "error: .* line feed"));
+    }
+
+    @Test
+    void csvScriptAcceptsAStatementThatRemovesCarriageReturnsFromAValue() throws IOException {
+        String sql = "FIELDS TERMINATED BY ',' LINES TERMINATED BY '\\n' (id, @n) SET note = REPLACE(@n, '\\r', '')";
+
+        assertThat(runScript("echo 1,a | python3 load_csv.py import main1 sh -c cat \"" + sql + "\""))
+                .containsExactly("1,a");
     }
 
     @Test

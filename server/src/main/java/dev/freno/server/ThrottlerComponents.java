@@ -104,6 +104,7 @@ record ThrottlerComponents(
                         moments,
                         node.connections(),
                         node.knownServersDirectory(),
+                        formerStores,
                         node.group()::rules));
         RunningStores running = shutdown.add(
                 "stores",
@@ -127,7 +128,7 @@ record ThrottlerComponents(
                                 node.countsSessions()),
                         background,
                         counters::onStoresChanged)));
-        running.useSavedStandbys((store, systemId) -> sources.savedStandbysOf(store, systemId, formerStores));
+        running.useSavedStandbys(sources::savedStandbysOf);
         running.setConfigurationListener(formerStores::setConfiguredStores);
         return new ThrottlerComponents(stores, checker, counters, running, inventory, sources, background);
     }

@@ -149,13 +149,18 @@ final class SceneStore implements SimulatedInventory, AutoCloseable {
     @Override
     public void provideSavedStandbys(RunningStores stores, Supplier<Rules> rules, TimeSource moments) {
         HostDiscoveryFactory sources = openDiscoveries(rules, moments);
-        stores.useSavedStandbys((store, systemId) -> sources.savedStandbysOf(store, systemId, new FormerStoreFiles()));
+        stores.useSavedStandbys(sources::savedStandbysOf);
     }
 
     private HostDiscoveryFactory openDiscoveries(Supplier<Rules> rules, TimeSource moments) {
         if (discoveries == null) {
             discoveries = new HostDiscoveryFactory(
-                    new HttpFetcher(vertx), moments, ConnectionBudget.forService(moments), directory, rules);
+                    new HttpFetcher(vertx),
+                    moments,
+                    ConnectionBudget.forService(moments),
+                    directory,
+                    new FormerStoreFiles(),
+                    rules);
         }
         return discoveries;
     }

@@ -32,6 +32,7 @@ public final class HostDiscoveryFactory implements AutoCloseable {
     private final HttpFetcher fetcher;
     private final ConnectionBudget connections;
     private final @Nullable Path knownServersDirectory;
+    private final FormerStoreFiles formerStores;
     private final Supplier<Rules> rules;
     private final Map<StoreKey, KnownClusterFile> knownClusters = new ConcurrentHashMap<>();
     private final Map<String, SavedStandbys> savedStandbys = new ConcurrentHashMap<>();
@@ -58,7 +59,13 @@ public final class HostDiscoveryFactory implements AutoCloseable {
 
     /** Creates host discoveries that keep nothing across a restart, and that no operator's rule affects. */
     public HostDiscoveryFactory(Vertx vertx, TimeSource moments) {
-        this(new HttpFetcher(vertx), moments, ConnectionBudget.forService(moments), null, () -> Rules.NONE);
+        this(
+                new HttpFetcher(vertx),
+                moments,
+                ConnectionBudget.forService(moments),
+                null,
+                new FormerStoreFiles(),
+                () -> Rules.NONE);
     }
 
     /**
@@ -73,7 +80,9 @@ public final class HostDiscoveryFactory implements AutoCloseable {
             TimeSource moments,
             ConnectionBudget connections,
             @Nullable Path knownServersDirectory,
+            FormerStoreFiles formerStores,
             Supplier<Rules> rules) {
+        this.formerStores = formerStores;
         this.knownServersDirectory = knownServersDirectory;
         this.rules = rules;
         this.connections = connections;
@@ -107,18 +116,20 @@ public final class HostDiscoveryFactory implements AutoCloseable {
     private HostDiscoverySource createReplicationDiscovery(HostDiscoverySettings.Replication settings) {
         KnownClusterFile file = knownClusters.computeIfAbsent(
                 Objects.requireNonNull(settings.store()).key(),
-                store -> new KnownClusterFile(knownServersDirectory, store));
+                store -> new KnownClusterFile(knownServersDirectory, store, formerStores));
         return new ReplicationDiscovery(settings, file, rules, connections, moments);
     }
 
-    /** Returns the standbys of one PostgreSQL cluster in a store without seeds. They outlast reloads. */
-    public SavedStandbys savedStandbysOf(StoreKey store, String systemId, FormerStoreFiles formerStores) {
-        return savedStandbys.computeIfAbsent(
+    /** Returns the standbys of one PostgreSQL cluster for a starting store without seeds. The standbys outlast reloads. */
+    public SavedStandbys savedStandbysOf(StoreKey store, String systemId) {
+        SavedStandbys standbys = savedStandbys.computeIfAbsent(
                 systemId + " " + store,
                 _ -> new SavedStandbys(knownServersDirectory, store, systemId, formerStores, rules));
+        standbys.recordStoreStart();
+        return standbys;
     }
 
-    /** Returns the standbys of each cluster that one of these stores has probed. */
+    /** Returns the saved standbys of the given stores, with one entry for each PostgreSQL cluster that a store has probed. */
     public List<SavedStandbys> listSavedStandbys(Set<StoreKey> stores) {
         return savedStandbys.values().stream()
                 .filter(standbys -> stores.contains(standbys.store()))

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,22 +92,38 @@ public final class InventoryFiles implements AutoCloseable {
     }
 
     /**
-     * Returns the hosts of the former stores that had this inventory, for a store that may have been renamed. One host must
+     * Adopts the hosts of the former stores that had this inventory, for a store that may have been renamed. One host must
      * match, too, because unrelated ProxySQL servers often have the same description. Blocks.
      */
-    SavedHosts readFormerNames(String source, DiscoveredHosts answer) {
-        if (directory == null) {
-            return SavedHosts.NONE;
+    void adoptFilesOfFormerNames(StoreKey store, String source, DiscoveredHosts answer) {
+        Path file = findFile(store);
+        if (file == null) {
+            return;
         }
+        formerStores.<SavedHosts>adopt(
+                file,
+                SUFFIX,
+                content -> {
+                    SavedHosts saved = decode(content);
+                    boolean isOfInventory = saved.source().equals(source)
+                            && saved.lineages().keySet().stream().anyMatch(answer::mentions);
+                    return isOfInventory ? saved : null;
+                },
+                (adopted, own) -> {
+                    latest.put(store, merge(source, Stream.concat(adopted.stream(), Stream.ofNullable(own))));
+                    unwritten.add(store);
+                    write(store);
+                    return !unwritten.contains(store);
+                });
+    }
+
+    private static SavedHosts merge(String source, Stream<SavedHosts> newestFirst) {
         Map<InstanceKey, Set<String>> lineages = new HashMap<>();
         Map<InstanceKey, Long> omittedSinceMillis = new HashMap<>();
-        for (SavedHosts former : formerStores.readAll(directory, SUFFIX, InventoryFiles::decode)) {
-            if (former.source().equals(source)
-                    && former.lineages().keySet().stream().anyMatch(answer::mentions)) {
-                former.lineages().forEach(lineages::putIfAbsent);
-                former.omittedSinceMillis().forEach(omittedSinceMillis::putIfAbsent);
-            }
-        }
+        newestFirst.forEachOrdered(saved -> {
+            saved.lineages().forEach(lineages::putIfAbsent);
+            saved.omittedSinceMillis().forEach(omittedSinceMillis::putIfAbsent);
+        });
         return new SavedHosts(source, lineages, omittedSinceMillis);
     }
 

@@ -459,12 +459,8 @@ public final class StoreHostInventory {
      */
     private Runnable runFetch(long startedNanos, DiscoveryPlan plan, @Nullable StoreKey storeToRestore) {
         try {
-            SavedHosts saved =
-                    storeToRestore == null ? SavedHosts.NONE : context.files().read(storeToRestore);
             DiscoveredHosts answer = source.fetchHosts(source.fetchTimeout(), plan.renewalQueue());
-            SavedHosts restored = storeToRestore != null && saved.equals(SavedHosts.NONE)
-                    ? context.files().readFormerNames(source.describe(), answer)
-                    : saved;
+            SavedHosts restored = storeToRestore == null ? SavedHosts.NONE : restoreHosts(storeToRestore, answer);
             return () -> onFetchSucceeded(answer, restored, startedNanos);
         } catch (FetchException e) {
             return () -> onFetchFailed(String.valueOf(e.getMessage()));
@@ -472,6 +468,11 @@ public final class StoreHostInventory {
             LOG.error("{} of {} failed", source.describe(), store, e);
             return () -> onFetchFailed(e.toString());
         }
+    }
+
+    private SavedHosts restoreHosts(StoreKey name, DiscoveredHosts answer) throws FetchException {
+        context.files().adoptFilesOfFormerNames(name, source.describe(), answer);
+        return context.files().read(name);
     }
 
     private void onFetchSucceeded(DiscoveredHosts answer, SavedHosts saved, long startedNanos) {

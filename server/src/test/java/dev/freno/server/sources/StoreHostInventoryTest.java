@@ -426,6 +426,19 @@ class StoreHostInventoryTest {
         assertThat(heard).containsExactly(List.of(ONE, TWO));
     }
 
+    /** Regression: the store read its outdated file, and forgot the replica that it had learnt under the other name. */
+    @Test
+    void storeThatIsRenamedBackKeepsAnOmittedReplica(@TempDir Path directory) {
+        restartAsOtherStore(directory, false);
+        answers(0, ONE, THREE);
+        store = MAIN;
+        formerStores.setConfiguredStores(Set.of(MAIN));
+        restart(directory);
+        answers(0, ONE);
+        files.close();
+        assertThat(heard.getLast()).containsExactly(ONE, TWO, THREE);
+    }
+
     @Test
     void storeAdoptsNoHostOfAnotherConfiguredStore(@TempDir Path directory) {
         restartAsOtherStore(directory, true);

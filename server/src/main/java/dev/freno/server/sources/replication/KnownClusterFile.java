@@ -14,9 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +37,11 @@ public final class KnownClusterFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownClusterFile.class);
 
+    private static final String SUFFIX = ".json";
+
     private final @Nullable Path file;
+    private final FormerStoreFiles formerStores;
+
     /** When the file was last saved before this instance was created; 0 if it did not exist. */
     private final long savedAtStartMillis;
 
@@ -50,7 +52,12 @@ public final class KnownClusterFile {
 
     /** @param directory the directory of the files of all stores; null to keep nothing across a restart */
     public KnownClusterFile(@Nullable Path directory, StoreKey store) {
-        this.file = directory == null ? null : directory.resolve(AtomicFiles.toFileName(store.toString()) + ".json");
+        this(directory, store, new FormerStoreFiles());
+    }
+
+    public KnownClusterFile(@Nullable Path directory, StoreKey store, FormerStoreFiles formerStores) {
+        this.file = directory == null ? null : directory.resolve(AtomicFiles.toFileName(store.toString()) + SUFFIX);
+        this.formerStores = formerStores;
         this.savedAtStartMillis = file == null ? 0 : file.toFile().lastModified();
     }
 
@@ -123,48 +130,56 @@ public final class KnownClusterFile {
     }
 
     /**
-     * If the store has no file yet, adopts the newest file of the directory that has the same seeds. A store that was
-     * renamed thus still knows the replicas that are disconnected.
+     * Adopts the newest file that a former store with the same seeds has left. A store that was renamed thus still knows the
+     * replicas that are disconnected. A store without a file also adopts that of a configured store with the same seeds.
      */
     synchronized void adoptFileOfFormerName(List<InstanceKey> seeds) {
+        adoptFormerFiles(
+                content -> decodeIfOfSeeds(content, seeds),
+                (adopted, own) ->
+                        write(own == null ? adopted.getFirst() : own.union(adopted.getFirst(), seeds)) == null);
         File[] siblings = file == null || current != null || Files.exists(file)
                 ? null
-                : file.resolveSibling(".").toFile().listFiles((_, name) -> name.endsWith(".json"));
+                : file.resolveSibling(".").toFile().listFiles((_, name) -> name.endsWith(SUFFIX));
         if (siblings == null) {
             return;
         }
-        // At a first start, each of hundreds of stores comes here, and must not parse the files of all the others.
-        List<File> candidates = Arrays.stream(siblings)
-                .filter(sibling -> mentionsHost(sibling, seeds.getFirst()))
-                .sorted(Comparator.comparingLong(File::lastModified).reversed())
-                .toList();
-        for (File sibling : candidates) {
+        KnownCluster newest = null;
+        long newestMillis = Long.MIN_VALUE;
+        for (File sibling : siblings) {
             try {
-                KnownCluster other = decode(Files.readAllBytes(sibling.toPath()));
-                if (Set.copyOf(other.seeds()).equals(Set.copyOf(seeds))) {
-                    var _ = write(other);
-                    return;
+                KnownCluster other = decodeIfOfSeeds(Files.readAllBytes(sibling.toPath()), seeds);
+                if (other != null && sibling.lastModified() > newestMillis) {
+                    newest = other;
+                    newestMillis = sibling.lastModified();
                 }
             } catch (IOException | IllegalArgumentException damaged) {
                 // The store that owns the damaged file reports the damage.
                 LOG.debug("no servers adopted", damaged);
             }
         }
-    }
-
-    /** Returns the files of the former stores in this directory, the newest first; none if this store has a file. */
-    synchronized List<KnownCluster> readFormerNames(FormerStoreFiles formerStores) {
-        return file == null || Files.exists(file)
-                ? List.of()
-                : formerStores.readAll(file.resolveSibling("."), ".json", KnownClusterFile::decode);
-    }
-
-    private static boolean mentionsHost(File saved, InstanceKey address) {
-        try {
-            return Files.readString(saved.toPath(), StandardCharsets.ISO_8859_1).contains(address.host());
-        } catch (IOException unreadable) {
-            return false; // the store that owns the file reports the error
+        if (newest != null) {
+            var _ = write(newest);
         }
+    }
+
+    /** Offers the files of the former stores in this directory to an adopter, which must {@link #write} the result. */
+    synchronized void adoptFormerFiles(
+            FormerStoreFiles.Decoder<KnownCluster> decoder, FormerStoreFiles.Adopter<KnownCluster> adopter) {
+        if (file != null && !isStopped) {
+            formerStores.adopt(file, SUFFIX, decoder, adopter);
+        }
+    }
+
+    /** Returns null for a file with other seeds. */
+    private static @Nullable KnownCluster decodeIfOfSeeds(byte[] content, List<InstanceKey> seeds) throws IOException {
+        // At a first start, each of hundreds of stores comes here, and must not parse the files of all the others.
+        if (!new String(content, StandardCharsets.ISO_8859_1)
+                .contains(seeds.getFirst().host())) {
+            return null;
+        }
+        KnownCluster cluster = decode(content);
+        return Set.copyOf(cluster.seeds()).equals(Set.copyOf(seeds)) ? cluster : null;
     }
 
     /** Returns whether a node had saved this store's servers before this instance was created. */

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +28,14 @@ public final class SavedStandbys implements SharedServers {
     private final StoreKey store;
     private final String systemId;
     private final KnownClusterFile file;
-    private final FormerStoreFiles formerStores;
     private final Supplier<Rules> rules;
     private final AtomicReference<KnownStandbys> standbys = new AtomicReference<>(KnownStandbys.NONE);
 
     /** The {@code forget-host} commands that have been carried out; null until the file has been read. */
     private @Nullable Set<String> appliedCommands;
+
+    /** Whether the store has been started since the last {@link #load}, and so may have had another name meanwhile. */
+    private volatile boolean isStarting = true;
 
     /** The result of the last probe for other nodes, whose requests must not wait for a write; null before that probe. */
     private volatile @Nullable KnownCluster published;
@@ -51,8 +54,8 @@ public final class SavedStandbys implements SharedServers {
                 knownServersDirectory == null
                         ? null
                         : knownServersDirectory.resolve("standbys-" + systemId.replaceAll("\\W", "")),
-                store);
-        this.formerStores = formerStores;
+                store,
+                formerStores);
         this.rules = rules;
     }
 
@@ -62,10 +65,12 @@ public final class SavedStandbys implements SharedServers {
      * @throws IOException with a message for the operator, if the file is damaged
      */
     public synchronized AtomicReference<KnownStandbys> load(long nowMillis) throws IOException {
+        if (isStarting) {
+            isStarting = false;
+            file.adoptFormerFiles(KnownClusterFile::decode, this::adopt);
+        }
         if (appliedCommands == null) {
-            KnownCluster saved = file.readFormerNames(formerStores).stream()
-                    .reduce(SavedStandbys::merge)
-                    .orElse(file.read());
+            KnownCluster saved = file.read();
             standbys.set(saved.standbys());
             appliedCommands = new HashSet<>(saved.appliedCommands());
         }
@@ -77,6 +82,19 @@ public final class SavedStandbys implements SharedServers {
             }
         }
         return standbys;
+    }
+
+    /** Makes the next {@link #load} look for the files of former stores, as is needed after a reload. */
+    public void recordStoreStart() {
+        isStarting = true;
+    }
+
+    private boolean adopt(List<KnownCluster> adopted, @Nullable KnownCluster own) {
+        appliedCommands = null;
+        KnownCluster all = Stream.concat(adopted.stream(), Stream.ofNullable(own))
+                .reduce(SavedStandbys::merge)
+                .orElseThrow();
+        return file.write(all) == null;
     }
 
     /**

@@ -109,6 +109,25 @@ class KnownClusterFileTest {
         assertThat(unrelated.read()).isEqualTo(KnownCluster.NONE);
     }
 
+    /** Regression: the store read its outdated file, and forgot the replica that it had found under the other name. */
+    @Test
+    void storeThatIsRenamedBackHasTheServersOfItsLastName() throws IOException {
+        KnownCluster first =
+                new KnownCluster(CLUSTER.seeds(), List.of(), Map.of(), Map.of(), Set.of(), KnownStandbys.NONE);
+        KnownClusterFile shop = new KnownClusterFile(directory, STORE);
+        assertThat(shop.write(first)).isNull();
+        KnownClusterFile orders = new KnownClusterFile(directory, new StoreKey("mysql", "orders"));
+        orders.adoptFileOfFormerName(CLUSTER.seeds());
+        assertThat(orders.write(CLUSTER)).isNull();
+
+        shop.adoptFileOfFormerName(CLUSTER.seeds());
+        assertThat(shop.read()).as("after a reload").isEqualTo(CLUSTER);
+        assertThat(shop.write(first)).isNull();
+        KnownClusterFile restarted = new KnownClusterFile(directory, new StoreKey("mysql", "orders"));
+        restarted.adoptFileOfFormerName(CLUSTER.seeds());
+        assertThat(restarted.read()).as("after the replica was retired").isEqualTo(first);
+    }
+
     @Test
     void newerFileFormatIsRejectedNamingTheFile() throws IOException {
         Files.writeString(directory.resolve(NAME), VERSION_1.replace("\"Version\":1", "\"Version\":2"));

@@ -13,11 +13,14 @@ import dev.freno.server.json.JsonWriter;
 import dev.freno.server.sources.FormerStoreFiles;
 import dev.freno.server.sources.KnownStandbys;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,10 +99,65 @@ class SavedStandbysTest {
 
     @Test
     void noStandbyIsLostWhenTwoStoresOfOneClusterAreRenamed() throws IOException {
+        formerStores.setConfiguredStores(Set.of(SHOP, REPORTS));
         probe(open(SHOP, "7"), expectingBesideListedHost("db3:5432", DB2));
         probe(open(REPORTS, "7"), expectingBesideListedHost("db2:5432", DB3));
         formerStores.setConfiguredStores(Set.of(RENAMED));
         assertThat(open(RENAMED, "7").load(0).get()).isEqualTo(expecting(DB2, DB3));
+    }
+
+    /** Restarts the node with one store. */
+    private SavedStandbys restartAs(StoreKey store) {
+        formerStores.setConfiguredStores(Set.of(store));
+        return open(store, "7");
+    }
+
+    /** Regression: the store read its outdated file, and allowed writes beside the cut-off db3. */
+    @Test
+    void storeThatIsRenamedBackHasTheStandbysOfItsLastName() throws IOException {
+        probe(restartAs(SHOP), expecting(DB2));
+        probe(restartAs(RENAMED), expecting(DB3));
+        assertThat(restartAs(SHOP).load(0).get()).isEqualTo(expecting(DB3));
+        assertThat(restartAs(SHOP).load(0).get()).as("after another restart").isEqualTo(expecting(DB3));
+        assertThat(restartAs(RENAMED).load(0).get()).isEqualTo(expecting(DB3));
+    }
+
+    /** Regression: the file of the first name brought back db3, which then held all jobs. */
+    @Test
+    void retiredStandbyDoesNotReturnWithANewStoreOrName() throws IOException {
+        probe(restartAs(SHOP), expecting(DB2, DB3));
+        probe(restartAs(RENAMED), expecting(DB2));
+        formerStores.setConfiguredStores(Set.of(RENAMED, REPORTS));
+        assertThat(open(REPORTS, "7").load(0).get()).isEqualTo(expecting(DB2));
+        assertThat(restartAs(new StoreKey("postgresql", "orders")).load(0).get())
+                .isEqualTo(expecting(DB2));
+    }
+
+    @Test
+    void storeThatTakesTheNameOfARemovedStoreKeepsTheStandbysOfBoth() throws IOException {
+        formerStores.setConfiguredStores(Set.of(SHOP, REPORTS));
+        probe(open(REPORTS, "7"), expecting(DB2));
+        try (Stream<Path> files = Files.list(directory.resolve("standbys-7"))) {
+            Files.setLastModifiedTime(files.findFirst().orElseThrow(), FileTime.fromMillis(1_000));
+        }
+        probe(open(SHOP, "7"), expecting(DB3));
+        assertThat(restartAs(REPORTS).load(0).get()).isEqualTo(expecting(DB2, DB3));
+    }
+
+    @Test
+    void secondRenamedStoreGetsItsStandbysAlsoAfterARestart() throws IOException {
+        formerStores.setConfiguredStores(Set.of(SHOP, REPORTS));
+        probe(open(SHOP, "7"), expecting(DB2));
+        probe(open(REPORTS, "7"), expecting(DB3));
+        StoreKey second = new StoreKey("postgresql", "orders");
+        formerStores.setConfiguredStores(Set.of(RENAMED, second));
+        assertThat(open(RENAMED, "7").load(0).get()).isEqualTo(expecting(DB2, DB3));
+        FormerStoreFiles restarted = new FormerStoreFiles();
+        restarted.setConfiguredStores(Set.of(RENAMED, second));
+        assertThat(new SavedStandbys(directory, second, "7", restarted, () -> Rules.NONE)
+                        .load(0)
+                        .get())
+                .isEqualTo(expecting(DB2, DB3));
     }
 
     private SavedStandbys startNode(KnownStandbys found) throws IOException {

@@ -149,7 +149,8 @@ final class CascadeFinder {
                                 .anyMatch(sender -> !listedHosts.containsKey(sender.id())))
                 .collect(Collectors.toSet());
         Set<InstanceKey> running = findRunningStandbys(senders, direct);
-        return new Cascade(senders, Map.copyOf(listedHosts), unreportedSeeds, findUnreachable(senders), running);
+        return new Cascade(
+                senders, Map.copyOf(listedHosts), unreportedSeeds, findUnreachable(senders, polled), running);
     }
 
     private Set<InstanceKey> findRunningStandbys(List<WalSender> senders, List<WalSender> direct) {
@@ -297,7 +298,7 @@ final class CascadeFinder {
         return seeds;
     }
 
-    private Map<WalSender, String> findUnreachable(List<WalSender> senders) {
+    private Map<WalSender, String> findUnreachable(List<WalSender> senders, Set<InstanceKey> polled) {
         Set<WalSender> answering = findSendersOf(reports.values(), senders);
         Map<WalSender, String> reasons = new HashMap<>();
         for (WalSender sender : senders) {
@@ -306,12 +307,22 @@ final class CascadeFinder {
             }
             InstanceKey address = guessAddress(sender);
             if (address == null || reports.containsKey(address)) {
-                reasons.put(sender, "");
+                if (polled.stream().noneMatch(other -> mayStillReport(other, sender))) {
+                    reasons.put(sender, "");
+                }
             } else if (!poller.failureAt(address).isEmpty()) {
                 reasons.put(sender, address + ": " + poller.failureAt(address));
             }
         }
         return reasons;
+    }
+
+    /** Returns whether the first login at an address is running, or whether the report from there is older than a sender. */
+    private boolean mayStillReport(InstanceKey address, WalSender sender) {
+        StandbyReport report = reports.get(address);
+        return report == null
+                ? poller.failureAt(address).isEmpty()
+                : report.readNanos() / NANOS_PER_SECOND < sender.connectedAtSeconds();
     }
 
     /**

@@ -8,6 +8,9 @@ import java.util.Set;
 /** Returns the reports that a test has put into {@link #reports}. Each other address refuses the login. */
 final class FakeStandbyPoller implements CascadeFinder.Poller {
     final Map<InstanceKey, StandbyReport> reports = new HashMap<>();
+    /** The addresses whose first login has not ended. */
+    Set<InstanceKey> pending = Set.of();
+
     Set<InstanceKey> polled = Set.of();
 
     @Override
@@ -22,7 +25,7 @@ final class FakeStandbyPoller implements CascadeFinder.Poller {
 
     @Override
     public String failureAt(InstanceKey address) {
-        return reports.containsKey(address) ? "" : "no pg_hba.conf entry";
+        return reports.containsKey(address) || pending.contains(address) ? "" : "no pg_hba.conf entry";
     }
 
     @Override

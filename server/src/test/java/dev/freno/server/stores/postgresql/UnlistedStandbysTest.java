@@ -174,6 +174,33 @@ class UnlistedStandbysTest {
                 .isEqualTo("{standby.db2=10.0.0.2:5432: no pg_hba.conf entry}");
     }
 
+    /** Regression: freno advised giving it an address that it had, while the first login there was still running. */
+    @Test
+    void addressIsCalledUnknownOnlyOnceEachLoginHasEnded() {
+        seeds = Set.of(PRIMARY, host("db2"));
+        poller.pending = Set.of(host("db2"));
+        Client local = new Client("db2", "10.0.0.1");
+        probe(local);
+        assertThat(reader.unreachableStandbys()).isEmpty();
+        poller.pending = Set.of();
+        probe(local);
+        assertThat(reader.unreachableStandbys().toString()).isEqualTo("{standby.db2=}");
+    }
+
+    @Test
+    void addressIsNotCalledUnknownBecauseOfAReportFromBeforeAReconnect() {
+        Client first = new Client("db2", "10.0.0.2");
+        answer("10.0.0.2", first, true);
+        probe(first);
+        second += 10;
+        Client reconnected = new Client("db2", "10.0.0.2");
+        probe(reconnected);
+        assertThat(reader.unreachableStandbys()).isEmpty();
+        answer("10.0.0.2", first, false);
+        probe(reconnected);
+        assertThat(reader.unreachableStandbys()).hasSize(1);
+    }
+
     @Test
     void loopbackAddressOfAnotherMachineIsNeverTried() {
         probe(new Client("db2", "127.0.0.1"));

@@ -81,6 +81,7 @@ final class StandbyLagReader {
     private final WalSenderTracker senders = new WalSenderTracker();
     private final WalArchiverDetector archivers = new WalArchiverDetector();
     private final ExpectedStandbys expected = new ExpectedStandbys();
+    private final ListedHostReconnects reconnects = new ListedHostReconnects();
     private final CascadeFinder cascades;
     private final Supplier<StandbyAddresses> addresses;
 
@@ -114,6 +115,7 @@ final class StandbyLagReader {
             history.inheritStateFrom(before.history);
             archivers.inheritStateFrom(before.archivers);
             cascades.inheritStateFrom(before.cascades);
+            reconnects.inheritStateFrom(before.reconnects);
             additionalSenders.addAll(before.additionalSenders);
             relaysByName.putAll(before.relaysByName);
         }
@@ -189,6 +191,11 @@ final class StandbyLagReader {
         KnownStandbys known = Objects.requireNonNull(saved.get());
         expected.adopt(known, history.systemIdAndTimeline(), askedNanos);
         Set<String> exclusions = stopExpecting(excluded, known.exclusions(), given);
+        for (WalSender ended : reconnects.findEndedSenders(cascade, given.listed())) {
+            if (additionalSenders.removeIf(earlier -> earlier.id().equals(ended.id()))) {
+                expected.removeOne(ended.name());
+            }
+        }
         List<InstanceKey> stopped = cascades.takeStoppedDelistedStandbys(standbys);
         // Only a store with an inventory ignores slots. There, an unreachable host that the inventory omits leaves.
         if (!countsSlots) {

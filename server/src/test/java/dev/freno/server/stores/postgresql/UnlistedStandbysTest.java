@@ -283,6 +283,47 @@ class UnlistedStandbysTest {
         assertThat(probe(last)).isEmpty();
     }
 
+    /** Lists a standby and cuts it off. Returns its former connection. */
+    private Client cutOffListedStandby() {
+        listed = Set.of(PRIMARY, host("db2"));
+        Client db2 = new Client("db", "10.0.0.2");
+        answer("db2", db2, true);
+        probe(db2);
+        answer("db2", db2, false);
+        second += 10;
+        probe();
+        return db2;
+    }
+
+    /** Regression: the standby was also missing under its name, so that jobs waited although its host was skipped. */
+    @Test
+    void listedStandbyThatIsCutOffAsItReconnectsIsNotMissingUnderItsName() {
+        Client db2 = cutOffListedStandby();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(probe(new Client(db2.name, db2.address))).containsOnlyKeys("standby.db");
+            assertThat(probe()).isEmpty();
+        }
+    }
+
+    @Test
+    void namesakeOfACutOffListedStandbyIsStillMissed() {
+        cutOffListedStandby();
+        probe(new Client("db", "10.0.0.3"));
+        assertThat(probe()).isEqualTo(Map.of("standby.db", FAILED));
+    }
+
+    @Test
+    void twinThatHasStreamedBesideACutOffListedStandbyIsStillMissed() {
+        Client db2 = cutOffListedStandby();
+        Client twin = new Client(db2.name, db2.address);
+        probe(twin);
+        second += 10;
+        probe(twin);
+        assertThat(probe()).isEqualTo(Map.of("standby.db", FAILED));
+        probe(new Client(db2.name, db2.address));
+        assertThat(probe()).isEqualTo(Map.of("standby.db", FAILED));
+    }
+
     @Test
     void promotedHostOfTheListIsNotTakenForTheMissingStandby() {
         listed = Set.of(PRIMARY, host("db2"));

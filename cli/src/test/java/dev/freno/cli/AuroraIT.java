@@ -121,6 +121,12 @@ class AuroraIT {
         writer.execute("insert into aurora.instances values ('restarting', 'd5-67', 20, 60)");
         freno.followAdvice("skip-host", "reader.restarting");
         freno.awaitAllowed();
+
+        // A skip expires, so a deleted reader whose row stayed held the jobs again and again.
+        writer.execute("insert into aurora.instances values ('deleted', 'e6-78', 20, 200)");
+        freno.followAdvice("forget-host", "reader.deleted");
+        freno.awaitAllowed();
+        writer.execute("delete from aurora.instances where server_id = 'deleted'");
     }
 
     private void refusesToStart(String url) {

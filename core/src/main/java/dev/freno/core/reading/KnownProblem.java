@@ -175,8 +175,8 @@ public enum KnownProblem {
                     + " endpoint has moved."),
     AURORA_READER_STALE(
             "An Aurora reader does not report its lag. It may be restarting, or may have been renamed or deleted.",
-            "Wait until the reader has restarted. If it has been renamed or deleted, or jobs can continue without it,"
-                    + " run `freno skip-host`."),
+            "Wait until the reader has restarted. Until then, jobs can continue without it: `freno skip-host`. If it has"
+                    + " been renamed or deleted, run `freno forget-host`."),
     SLOT_UNREAD(
             "A replication slot retains WAL that no consumer reads.",
             "Restart the slot's consumer. If the consumer is gone for good, drop the slot, which frees"

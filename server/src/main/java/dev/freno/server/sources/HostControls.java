@@ -52,10 +52,11 @@ public record HostControls(
                         + DurationText.formatInOneUnit(forgetAfter) + ".";
     }
 
-    /** Returns whether {@code forget-host} removes this host. The writer itself reports Aurora's readers. */
+    /** Returns whether {@code forget-host} removes this host. */
     public boolean canForgetHost(InstanceKey host) {
         if (keptHosts.contains(host)
                 || host.host().startsWith("standby.")
+                || (host.host().startsWith("reader.") && host.port() == InstanceKey.NO_PORT)
                 || host.host().startsWith(KnownStandbys.SLOT_PREFIX)) {
             return true;
         }

@@ -245,6 +245,11 @@ public record MySqlSettings(
         }
 
         @Override
+        public void setForgetCommands(AuroraReaders.ForgetCommands commands) {
+            auroraReaders.setForgetCommands(commands);
+        }
+
+        @Override
         public void inheritStateOnReload(DatabaseConnector before) {
             if (before instanceof StoreConnector existing) {
                 heartbeats.putAll(existing.heartbeats);

@@ -106,6 +106,11 @@ final class PostgresConnector implements DatabaseConnector {
     }
 
     @Override
+    public void setForgetCommands(AuroraReaders.ForgetCommands commands) {
+        auroraReaders.setForgetCommands(commands);
+    }
+
+    @Override
     public void inheritStateOnReload(DatabaseConnector before) {
         if (before instanceof PostgresConnector previous) {
             auroraReaders.inheritStateFrom(previous.auroraReaders);

@@ -14,6 +14,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>That table also keeps the rows of deleted and renamed instances, and those of the cluster from which this one was
  * cloned. A reader that restarts because it has fallen too far behind has a stale row, too. So a stale row holds jobs
- * until it is updated, removed or marked as deleted. Only a row that is older than five minutes when freno first reads it is
+ * until it is updated, removed or marked as deleted, or an operator runs {@code forget-host}. Only a row that is older than five minutes when freno first reads it is
  * left out, as AWS's own drivers do.
  *
  * <p>One instance per store, so that a stalled reader still counts after a reconnect. Thread-safe.
@@ -49,6 +50,15 @@ public final class AuroraReaders {
 
     /** Has one entry for each cluster, because a store may list the writers of several. */
     private final Map<InstanceKey, LastReading> lastReadingByWriter = new HashMap<>();
+
+    private volatile ForgetCommands forgetCommands = (_, _) -> false;
+
+    /** The {@code forget-host} commands of a store. */
+    @FunctionalInterface
+    public interface ForgetCommands {
+        /** Returns whether an operator has forgotten a host during the given time before now. */
+        boolean wasForgottenWithin(InstanceKey host, Duration period);
+    }
 
     /**
      * The last reading of one cluster's status table.
@@ -170,6 +180,10 @@ public final class AuroraReaders {
         return Map.of(ALL_READERS, new StandbyOrSlotReading(failure, false));
     }
 
+    public void setForgetCommands(ForgetCommands latest) {
+        forgetCommands = latest;
+    }
+
     /** Keeps counting the readers that the store has counted before a reload. */
     public synchronized void inheritStateFrom(AuroraReaders before) {
         synchronized (before) {
@@ -205,7 +219,8 @@ public final class AuroraReaders {
         for (InstanceRow row : sortOldestFirst(rows)) {
             double ageSeconds = newest - row.updatedSeconds();
             boolean isGone = row.lagSeconds() == DELETED_READER_LAG_SECONDS
-                    || (ageSeconds > DROPPED_ROW_SECONDS && !last.countedReaders.contains(row.hostName()));
+                    || (ageSeconds > DROPPED_ROW_SECONDS && !last.countedReaders.contains(row.hostName()))
+                    || isForgotten(row.hostName(), ageSeconds);
             if (!row.isOwnRow() && !isGone) {
                 MetricReading lag = toReading(row, ageSeconds + tableAgeSeconds, askedNanos);
                 lags.put(row.hostName(), new StandbyOrSlotReading(lag, false));
@@ -213,6 +228,12 @@ public final class AuroraReaders {
         }
         lastReadingByWriter.put(writer, new LastReading(Set.copyOf(lags.keySet()), newest, newestRowChangedNanos));
         return lags;
+    }
+
+    /** A reader that has updated its row since the command counts again. */
+    private boolean isForgotten(InstanceKey reader, double rowAgeSeconds) {
+        return rowAgeSeconds > STALE_ROW_SECONDS
+                && forgetCommands.wasForgottenWithin(reader, Duration.ofSeconds((long) rowAgeSeconds));
     }
 
     /**

@@ -124,6 +124,9 @@ public interface ServerSettings extends DatabaseSettings {
         /** Sets the store's hosts, and those that an operator has taken out of the inventory. */
         default void setListedHosts(Set<InstanceKey> hosts) {}
 
+        /** Sets the commands with which an operator has retired Aurora readers. */
+        default void setForgetCommands(AuroraReaders.ForgetCommands commands) {}
+
         /** Sets whether host discovery names the primary, so that the replication status is optional. */
         default void setPrimaryAssumed(boolean isAssumed) {}
 

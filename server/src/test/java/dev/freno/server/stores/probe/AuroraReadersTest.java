@@ -68,6 +68,18 @@ class AuroraReadersTest {
         assertThat(read(601, "writer 1 0 1601 1 0", "a 0 900 1000 0 0")).isEmpty();
     }
 
+    /** Regression: a deleted reader whose row stayed in the table held jobs until freno was restarted. */
+    @Test
+    void forgottenReaderCountsOnlyIfItHasUpdatedItsRowSince() {
+        Duration sinceCommand = Duration.ofMinutes(1);
+        read(0, WRITER, "a 0 0.02 1000 0 0", "b 0 0.02 1000 0 0");
+        readers.setForgetCommands(
+                (host, period) -> host.host().equals("reader.a") && period.compareTo(sinceCommand) >= 0);
+        assertThat(read(600, "writer 1 0 1600 1 0", "a 0 0.02 1000 0 0", "b 0 0.02 1000 0 0"))
+                .containsOnlyKeys("reader.b");
+        assertThat(read(601, "writer 1 0 1601 1 0", "a 0 0.02 1570 0 0")).containsKey("reader.a");
+    }
+
     @Test
     void stalledReaderCountsAfterAFailoverButNotInAClone() {
         read(0, WRITER, "a 0 0.02 1000 0 0", "b 0 0.02 1000 0 0");

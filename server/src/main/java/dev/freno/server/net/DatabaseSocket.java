@@ -10,6 +10,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import jdk.net.ExtendedSocketOptions;
@@ -181,6 +182,11 @@ public class DatabaseSocket extends Socket {
     /** Returns whether the last read has timed out. */
     final boolean isResponseOverdue() {
         return isResponseOverdue;
+    }
+
+    /** Returns whether a login on this socket has failed because the connection was reset, and not because of a timeout. */
+    final boolean wasResetDuring(SQLException failedLogin) {
+        return !isResponseOverdue && SqlConnection.findCause(failedLogin, SocketException.class) != null;
     }
 
     final boolean hasServerClosed() {

@@ -109,6 +109,7 @@ public final class MySqlSessions {
     static <S extends DatabaseSocket & GreetingReplay> Connection logIn(
             SessionRequest request, S socket, boolean setsUpSession, @Nullable MySqlDriverOptions sharedOptions)
             throws SQLException {
+        boolean hasBegunPreferredTls = false;
         try {
             // The greeting decides about TLS on the same connection, because MySQL blocks a host after too many
             // aborted handshakes.
@@ -116,6 +117,7 @@ public final class MySqlSessions {
             MySqlGreeting greeting = MySqlGreeting.read(socket.getInputStream());
             LoginTls tls = request.login().tls();
             TlsSettings.Mode mode = tls.isOptional() && !greeting.offersTls() ? TlsSettings.Mode.DISABLED : tls.mode();
+            hasBegunPreferredTls = mode == TlsSettings.Mode.PREFERRED;
             socket.replayGreeting(greeting, mode != TlsSettings.Mode.DISABLED);
             SessionState state = new SessionState(request, socket, new AtomicReference<>(socket));
             Configuration options = parseOptions(buildOptions(request, greeting, mode), state, sharedOptions);
@@ -134,6 +136,11 @@ public final class MySqlSessions {
             return connection;
         } catch (SQLException refused) {
             socket.close();
+            if (hasBegunPreferredTls && socket.wasResetDuring(refused)) {
+                // A server that closes the connection before it has read the whole ClientHello causes a reset. Java
+                // reports no SSLException for that, which MySqlTlsFallback needs.
+                throw new SQLException(refused.getMessage(), "08000", new SSLException("Connection reset", refused));
+            }
             throw removeUnsafeAdvice(refused);
         } catch (IOException broken) {
             socket.close();

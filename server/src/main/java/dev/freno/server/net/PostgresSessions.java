@@ -79,7 +79,8 @@ public final class PostgresSessions {
             return new OpenSession<>(logIn(attempt, tls), socket);
         } catch (SQLException refused) {
             boolean isAboutTls = NOT_AUTHORIZED.equals(refused.getSQLState())
-                    || SqlConnection.findCause(refused, SSLException.class) != null;
+                    || SqlConnection.findCause(refused, SSLException.class) != null
+                    || (!attempt.isLoggedIn && socket.wasResetDuring(refused));
             if (!tls.isOptional() || !attempt.hasBegunTls || !isAboutTls) {
                 throw refused;
             }

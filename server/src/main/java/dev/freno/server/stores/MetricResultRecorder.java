@@ -32,6 +32,9 @@ record MetricResultRecorder(
         ReplicationLag lags,
         ReadingPublisher publisher,
         ProbeObserver probeCounts) {
+    /** The share of a lag threshold that may pass between two probes. The rest is left for a slow response. */
+    private static final double MAX_INTERVAL_SHARE = 0.6;
+
     void recordMetric(
             ProbedServer server, ProbeRequest request, @Nullable MetricReading reading, long askedNanos, Moment now) {
         acceptReading(
@@ -91,9 +94,9 @@ record MetricResultRecorder(
             Map<InstanceKey, StandbyOrSlotReading> latest,
             long askedNanos,
             Moment now) {
-        // If the primary has no standbys or slots, probe less often. One that appears between two probes cannot be far
-        // behind yet.
-        long restNanos = latest.isEmpty() ? config.databaseMetrics().get(metric).freshnessNanos() / 3 : 0;
+        long restNanos = latest.isEmpty()
+                ? intervalWithoutConsumersNanos(config.databaseMetrics().get(metric))
+                : 0;
         ProbePlan plan = schedule.plan(now.nanos());
         long intervalNanos = Math.max(metricIntervalNanos(plan, metric, plan.followsTrend()), restNanos);
         Value answered = new Value(0, askedNanos);
@@ -106,6 +109,17 @@ record MetricResultRecorder(
             publisher.recordConsumersOfPrimary(primary.key, metric, latest, now);
             publisher.recordReading(primary.key, metric, answered, now);
         }
+    }
+
+    /**
+     * Returns the longer probe interval for a primary without standbys or slots. One that appears between two probes cannot
+     * be far behind yet. Checks add the age of a reading to a lag, so even a lag of 0 must be read again before its age
+     * reaches the threshold.
+     */
+    private static long intervalWithoutConsumersNanos(MetricSpec metric) {
+        double limitNanos =
+                metric.isTimeLagMetric() ? metric.threshold() * MAX_INTERVAL_SHARE * 1e9 : Double.POSITIVE_INFINITY;
+        return (long) Math.min(metric.freshnessNanos() / 3.0, limitNanos);
     }
 
     /** Marks each metric of a disconnected server as failed, unless the metric has a cached value that is still valid. */

@@ -206,6 +206,31 @@ class RunningStoreTest {
         assertThat(store.allowsWrites()).isTrue();
     }
 
+    /** Regression: the primary's own lag of 0 grew past the threshold between two probes, because those were too rare. */
+    @ParameterizedTest
+    @CsvSource({"0.3, 1700", "0.5, 1700", "1, 1700", "1, 8000"})
+    void primaryWithoutStandbysAllowsEachCheck(double threshold, long freshnessMillis) {
+        store.close();
+        setup.others = List.of(new MetricSpec(
+                "standbys",
+                threshold,
+                Duration.ofMillis(freshnessMillis).toNanos(),
+                MetricUnitKind.AGE,
+                false,
+                MetricSpec.ProbeTarget.FOLLOWERS));
+        setup.lag = ServerSettings.LagMethod.BY_POSITION;
+        setup.ask = MetricSpec.ProbeTarget.ALL;
+        store = setup.buildStore();
+        server.term = new Timeline(true, 1, "a");
+        store.listHosts(server).advanceTime(SECOND);
+
+        for (int millis = 0; millis < 10_000; millis += 10) {
+            assertThat(store.advanceTime(Duration.ofMillis(10)).allowsWrites())
+                    .as("after %d ms", millis)
+                    .isTrue();
+        }
+    }
+
     private void reportStandbyLag(double seconds) {
         server.followers = Map.of(
                 new InstanceKey("standby.db2", InstanceKey.NO_PORT),

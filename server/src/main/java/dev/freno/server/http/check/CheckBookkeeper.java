@@ -73,7 +73,7 @@ final class CheckBookkeeper {
         private long recordedSecond = NOT_RECORDED;
         private @Nullable CountsByReason counts;
 
-        /** Must be called when the client sends a check that differs from its previous one. */
+        /** Discards the cached counters. Must be called when the connection's client asks for another app, store or threshold. */
         void reset() {
             recordedSecond = NOT_RECORDED;
         }

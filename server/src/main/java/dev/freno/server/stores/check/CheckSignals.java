@@ -75,7 +75,10 @@ public final class CheckSignals {
         }
     }
 
-    /** Keeps the backlog and the sessions measured if plain checks depend on them. */
+    /**
+     * Records a write check without a turn. The probes then keep measuring the replicas' backlog if the store has
+     * {@code Foresight}, and keep counting the primary's sessions if the store has a {@code Capacity}.
+     */
     public void recordPlainWriteCheck() {
         recordDemandForSessionCounts();
         if (hasForesight) {
@@ -83,7 +86,10 @@ public final class CheckSignals {
         }
     }
 
-    /** Keeps the store awake, and its backlog and sessions measured, although its workers send no check. */
+    /**
+     * Records that workers hold turns, during which they send no check. The store then does not become dormant, and the
+     * probes keep measuring the replicas' backlog and counting the primary's sessions.
+     */
     void recordTurnsInFlight() {
         demand.recordCheck();
         demand.recordWriteDemand(StoreDemand.WriteDemand.TURN);

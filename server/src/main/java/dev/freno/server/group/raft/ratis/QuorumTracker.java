@@ -227,7 +227,7 @@ public final class QuorumTracker {
         promiseNumber += promiseNumber % 2;
     }
 
-    /** Returns whether this leader has followers, and has released them from their promises. */
+    /** Returns whether this leader has followers, but no longer asks them for a {@link VotePromise} to elect no other leader. */
     public synchronized boolean hasReleasedFollowers() {
         return !PromiseFields.asksForPromise(promiseNumber) && hasFollowers();
     }

@@ -254,7 +254,7 @@ abstract class DiscoveryScenarios {
 
     /** gh-ost with its own server_id held all jobs, including its own. */
     @Test
-    void programThatAlsoWorksInASchemaHoldsNoJobs() throws SQLException {
+    void programThatAlsoWorksInASchemaHoldsNoJobsIfItHasAGhostChangelog() throws SQLException {
         detach(second, first);
         detach(third, first);
         DatabaseAccount account = new DatabaseAccount("copier", ReplicaSet.PASSWORD);
@@ -266,11 +266,16 @@ abstract class DiscoveryScenarios {
             node.awaitAllowed();
             String uuid = UUID.randomUUID().toString();
             try (var _ = new BinlogReader(first, 79, "127.0.0.9", FreePorts.allocate(), uuid, "copier")) {
+                // An unreachable replica looks the same if a monitor on its host uses its account.
+                node.restartAndExpectRefusal("server_id 79");
+                first.execute("create database migrated", "create table migrated._orders_ghc (id int primary key)");
                 // A node that has just started allows nothing before its first round of discovery.
                 node.restart();
                 node.awaitAllowed();
             }
             node.awaitAllowed();
+        } finally {
+            first.execute("drop database if exists migrated");
         }
     }
 

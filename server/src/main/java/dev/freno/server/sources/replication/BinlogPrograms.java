@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
  * Decides which rows of {@code SHOW REPLICAS} belong to programs that read the binary log, such as gh-ost.
  *
  * <p>A replica opens exactly one connection to its source, whereas a program also runs SQL there. So a dump thread is a
- * program's if its account is {@linkplain ClientSessions at work} from the same host, and no known replica uses it. The server
+ * program's if its account is {@linkplain ClientSessions at work} from the same host, the server has a
+ * {@linkplain GhostChangelogLookup changelog table of gh-ost}, and no known replica uses that account. The server
  * does not report which thread belongs to which row, so the numbers must agree: one unexplained thread is enough to
  * leave all unknown rows in doubt.
  *

@@ -353,8 +353,8 @@ record MySqlReplicaFinder(
     private Problem describeUnknownRow(ListedReplica row) {
         String replica = "the replica with server_id " + row.serverId() + " of " + source;
         String ifProgram = "If it is a program that reads the binary log, such as gh-ost or a CDC connector, "
-                + (report.readers().isEmpty() ? "let freno see its sessions (PROCESS), or " : "")
-                + round.adviseIgnoringServerId(row.serverId());
+                + round.adviseIgnoringServerId(row.serverId())
+                + (report.readers().isEmpty() ? ". With PROCESS, freno recognises gh-ost by itself" : "");
         List<InstanceKey> unreachable = report.possibleAddressesOf(row).stream()
                 .filter(address -> !round.servers().hasAddress(address) && poller.failureOf(address) != null)
                 .toList();

@@ -59,12 +59,21 @@ record MySqlReport(
         }
     }
 
-    record DumpThread(String id, String user, String host, String command, OtherSession otherSession) {}
+    record DumpThread(String id, String user, String host, String command, OtherSession otherSession) {
+        /** Identifies this thread across reports. A server that has restarted uses the same thread ids again. */
+        String keyOn(ServerIdentity server) {
+            return server.processMark() + " " + id;
+        }
+
+        DumpThread withOtherSession(OtherSession other) {
+            return new DumpThread(id, user, host, command, other);
+        }
+    }
 
     /** What else the account of a dump thread does from the same host. */
     enum OtherSession {
         NONE,
-        /** Its sessions are idle, or began after the dump thread, as those of an operator or a backup do. */
+        /** Its sessions are idle, began after the dump thread, or have no changelog table of gh-ost to work on. */
         UNRELATED,
         WORKING,
         WORKING_IN_SCHEMA;

@@ -64,20 +64,22 @@ final class MySqlReportReader {
     private final MySqlConnection connection;
     private final ServerVersion version;
     private final RecentDumpThreads recentThreads;
+    private final GhostChangelogLookup changelogs;
 
     /** The number of rows in the latest process list. */
     private int sessionCount;
 
     private boolean seesOtherAccounts;
 
-    private MySqlReportReader(MySqlConnection connection, RecentDumpThreads recentThreads) {
+    private MySqlReportReader(MySqlConnection connection, RecentDumpThreads recentThreads, GhostChangelogLookup changelogs) {
         this.connection = connection;
         this.version = connection.version();
         this.recentThreads = recentThreads;
+        this.changelogs = changelogs;
     }
 
-    static MySqlReport read(SqlConnection connection, RecentDumpThreads recentThreads) throws SQLException {
-        return new MySqlReportReader((MySqlConnection) connection, recentThreads).readReport();
+    static MySqlReport read(SqlConnection connection, RecentDumpThreads recentThreads, GhostChangelogLookup changelogs) throws SQLException {
+        return new MySqlReportReader((MySqlConnection) connection, recentThreads, changelogs).readReport();
     }
 
     private MySqlReport readReport() throws SQLException {
@@ -87,7 +89,7 @@ final class MySqlReportReader {
         int connectedReplicas = Integer.parseInt(status.getOrDefault("slaves_connected", "-1"));
         ServerIdentity identity = toIdentity(server);
         BinlogReaders found = findBinlogReaders(identity, connectedReplicas);
-        List<DumpThread> threads = recentThreads.recallSessionsInSchemas(identity, found.threads());
+        List<DumpThread> threads = recentThreads.recallSessionsInSchemas(identity, changelogs.confirmWorkingThreads(identity, found.threads(), connection));
         return new MySqlReport(
                 identity,
                 server.port("port"),

@@ -83,12 +83,10 @@ final class RecentDumpThreads {
         Set<String> latest = new HashSet<>();
         List<DumpThread> recalled = new ArrayList<>();
         for (DumpThread thread : threads) {
-            // A server that has restarted uses the same thread ids again.
-            String key = server.processMark() + " " + thread.id();
+            String key = thread.keyOn(server);
             if (thread.otherSession() == OtherSession.WORKING_IN_SCHEMA || before.contains(key)) {
                 latest.add(key);
-                recalled.add(new DumpThread(
-                        thread.id(), thread.user(), thread.host(), thread.command(), OtherSession.WORKING_IN_SCHEMA));
+                recalled.add(thread.withOtherSession(OtherSession.WORKING_IN_SCHEMA));
             } else {
                 recalled.add(thread);
             }

@@ -55,6 +55,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
     private final TimeSource moments;
     private final long createdMillis;
     private final RecentDumpThreads recentDumpThreads;
+    private final GhostChangelogLookup ghostChangelogs;
     private final ServerPoller<MySqlReport> mySql;
     private final ServerPoller<PostgresReport> postgres;
     private final AtomicReference<KnownStandbys> standbys = new AtomicReference<>(KnownStandbys.NONE);
@@ -97,12 +98,13 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
                 connections.shareOf(store.key().toString(), ConnectionBudget.Purpose.MONITORING),
                 moments);
         this.recentDumpThreads = new RecentDumpThreads(moments);
+        this.ghostChangelogs = new GhostChangelogLookup(moments);
         this.mySql = new ServerPoller<>(connector, this::readMySqlReport, moments);
         this.postgres = new ServerPoller<>(connector, PostgresReport::read, moments);
     }
 
     private MySqlReport readMySqlReport(SqlConnection connection) throws SQLException {
-        return MySqlReportReader.read(connection, recentDumpThreads);
+        return MySqlReportReader.read(connection, recentDumpThreads, ghostChangelogs);
     }
 
     @Override

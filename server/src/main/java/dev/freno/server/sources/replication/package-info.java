@@ -37,8 +37,8 @@
  * that look alike and answer at the same time, as pods of one manifest do, count as two. A seed that rejects the
  * login holds no jobs if its connection id shows that it is still the same server.
  *
- * <p><b>Programs that read the binary log</b> are listed like replicas. {@code BinlogPrograms} recognises those that also
- * run SQL, such as gh-ost, and they hold no jobs. Any other one holds jobs while it is listed. It is forgotten when it
+ * <p><b>Programs that read the binary log</b> are listed like replicas. {@code BinlogPrograms} recognises gh-ost by its
+ * other sessions and its changelog table, and it holds no jobs. Any other one holds jobs while it is listed. It is forgotten when it
  * disconnects if it had another account than the known replicas, or was listed for less than 30 seconds and without a
  * {@code Replica_UUID}. In the search for replicas that share a {@code server_id},
  * only threads with the account and the command of a known replica count.

@@ -54,6 +54,7 @@ class MySqlDiscoveryTest {
     void startServers(@TempDir Path directory) {
         file = new KnownClusterFile(directory, STORE);
         primary.server = new Server(1, "u1", "db1");
+        primary.server.hasGhostChangelog = true;
         replica.server = new Server(2, "u2", "db2");
         replica.replicateFrom(primary);
     }
@@ -390,6 +391,34 @@ class MySqlDiscoveryTest {
         listReaders("1000004711");
         listSessions(sessions.split("; "));
         assertThat(findProblems()).as(circumstance).isEmpty();
+    }
+
+    /** Checks got 200 beside a stalled replica, because a monitor on its host used the replica's account. */
+    @Test
+    void readerWithABusySessionHoldsJobsUntilGhostHasCreatedItsChangelog() {
+        primary.server.hasGhostChangelog = false;
+        startDiscovery(primary);
+        listReaders("3");
+        listSessions("7 own 127.0.0.9 - Binlog Dump", "6 own 127.0.0.9 shop Query");
+        assertThat(findProblems()).singleElement().asString().contains("server_id 3");
+        primary.server.hasGhostChangelog = true;
+        assertThat(findProblems()).isEmpty();
+        // gh-ost drops its changelog before it disconnects.
+        primary.server.hasGhostChangelog = false;
+        assertThat(findProblems()).isEmpty();
+    }
+
+    @Test
+    void changelogIsLookedUpAtDoublingIntervalsAndOnlyForAReaderWithABusySession() {
+        primary.server.hasGhostChangelog = false;
+        startDiscovery(primary);
+        listReaders("3");
+        listSessions("7 own 127.0.0.9 - Binlog Dump");
+        var _ = countProcessListsIn(3);
+        assertThat(primary.countChangelogLookups()).isZero();
+        listSessions("7 own 127.0.0.9 - Binlog Dump", "6 own 127.0.0.9 shop Query");
+        var _ = countProcessListsIn(20);
+        assertThat(primary.countChangelogLookups()).isBetween(4L, 6L);
     }
 
     @Test

@@ -35,6 +35,9 @@ final class ScriptedAddress implements AutoCloseable {
         /** The readers of the binary log and their other sessions; null for one dump thread for each replica. */
         volatile List<List<String>> sessions;
 
+        /** Whether InnoDB has a table with the name of a gh-ost changelog. */
+        volatile boolean hasGhostChangelog;
+
         volatile boolean mayListReplicas = true;
         volatile boolean maySeeSessions = true;
         volatile String logReplicaUpdates = "ON";
@@ -53,6 +56,10 @@ final class ScriptedAddress implements AutoCloseable {
 
     long countProcessLists() {
         return listener.queries().stream().filter("show processlist"::equals).count();
+    }
+
+    long countChangelogLookups() {
+        return listener.queries().stream().filter(sql -> sql.contains("_ghc")).count();
     }
 
     /** Connects this server to a source, which lists the server without a {@code report_host}. */
@@ -94,6 +101,9 @@ final class ScriptedAddress implements AutoCloseable {
             return rows(
                     "id uuid hostname generated_uuid",
                     List.of(List.of(current.id, current.uuid, current.hostName, current.generatedUuid)));
+        }
+        if (sql.contains("_ghc")) {
+            return rows("name", current.hasGhostChangelog ? List.of(List.of("shop/_orders_ghc")) : List.of());
         }
         if (sql.contains("log_replica_updates")) {
             return rows("name value", List.of(List.of("log_replica_updates", current.logReplicaUpdates)));

@@ -125,9 +125,10 @@ public enum KnownProblem {
                     + " primary has failed, start it again or promote a replica. On MySQL and MariaDB, a promotion"
                     + " includes `reset replica all`."),
     COMMITS_HANG(
-            "Commits hang on the primary, usually because the disk of its binary log is full.",
-            "The primary's error log has the cause. If the disk is full, enlarge it, or delete files other than the"
-                    + " binary logs. The primary continues by itself within a minute."),
+            "No commit can finish on the primary. The disk of its binary log is full, a huge transaction is being written"
+                    + " to that log, or semi-synchronous replication waits for a replica.",
+            "Checks are allowed again with the next commit. `SHOW PROCESSLIST` and the primary's error log have the"
+                    + " cause. If the disk is full, enlarge it, or delete files other than the binary logs."),
     HOP_UNMEASURABLE(
             "The replica's GTIDs cannot be compared with its primary's, so freno needs the binlog coordinates of each"
                     + " server in between.",

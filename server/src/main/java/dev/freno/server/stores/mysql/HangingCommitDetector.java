@@ -25,7 +25,7 @@ final class HangingCommitDetector {
     private static final long NOT_COMMITTING = Long.MAX_VALUE;
 
     private static final ReadingExplanation COMMIT_HANGS = new ReadingExplanation(
-            "has a commit that hangs for over " + LONGEST_COMMIT.toSeconds() + " s, as on a full disk",
+            "has a commit that hangs for over " + LONGEST_COMMIT.toSeconds() + " s, and blocks all others",
             KnownProblem.COMMITS_HANG);
     private static final ReadingExplanation DISK_FULL =
             new ReadingExplanation("has a write that hangs on a full disk", KnownProblem.COMMITS_HANG);

@@ -71,14 +71,16 @@ final class MySqlReportReader {
 
     private boolean seesOtherAccounts;
 
-    private MySqlReportReader(MySqlConnection connection, RecentDumpThreads recentThreads, GhostChangelogLookup changelogs) {
+    private MySqlReportReader(
+            MySqlConnection connection, RecentDumpThreads recentThreads, GhostChangelogLookup changelogs) {
         this.connection = connection;
         this.version = connection.version();
         this.recentThreads = recentThreads;
         this.changelogs = changelogs;
     }
 
-    static MySqlReport read(SqlConnection connection, RecentDumpThreads recentThreads, GhostChangelogLookup changelogs) throws SQLException {
+    static MySqlReport read(SqlConnection connection, RecentDumpThreads recentThreads, GhostChangelogLookup changelogs)
+            throws SQLException {
         return new MySqlReportReader((MySqlConnection) connection, recentThreads, changelogs).readReport();
     }
 
@@ -89,7 +91,8 @@ final class MySqlReportReader {
         int connectedReplicas = Integer.parseInt(status.getOrDefault("slaves_connected", "-1"));
         ServerIdentity identity = toIdentity(server);
         BinlogReaders found = findBinlogReaders(identity, connectedReplicas);
-        List<DumpThread> threads = recentThreads.recallSessionsInSchemas(identity, changelogs.confirmWorkingThreads(identity, found.threads(), connection));
+        List<DumpThread> threads = recentThreads.recallSessionsInSchemas(
+                identity, changelogs.confirmWorkingThreads(identity, found.threads(), connection));
         return new MySqlReport(
                 identity,
                 server.port("port"),

@@ -38,6 +38,8 @@ public sealed interface MetricQuery {
          * The default query: {@link #LAG}. A list or pool uses {@link #REPLICATION_LAG} if the primary cannot be probed.
          */
         USUAL_LAG(""),
+        /** {@link #USUAL_LAG}, as the metric that freno adds to a store whose configuration names only load metrics. */
+        ADDED_LAG(""),
         /** The lag that the replica reports in {@code Seconds_Behind_Source}. */
         REPLICATION_LAG("replication-lag"),
         /**
@@ -73,7 +75,7 @@ public sealed interface MetricQuery {
         @Override
         public MetricUnitKind valueKind() {
             return switch (this) {
-                case LAG, USUAL_LAG -> MetricUnitKind.AGE;
+                case LAG, USUAL_LAG, ADDED_LAG -> MetricUnitKind.AGE;
                 case REPLICATION_LAG, COARSE_LAG, PERFORMANCE_SCHEMA_LAG -> MetricUnitKind.SECONDS;
                 case THREADS_RUNNING, THREADS_RUNNING_WITHOUT_REPLICAS, BUSY, HISTORY_LIST_LENGTH ->
                     MetricUnitKind.NUMBER;

@@ -56,7 +56,7 @@ final class MySqlMetricReader {
                 Objects.requireNonNull(heartbeats.get(heartbeat)).queryLag(connection, this::readStatusIfPermitted, at);
             case MetricQuery.BuiltInQuery named ->
                 switch (named) {
-                    case LAG, USUAL_LAG -> {
+                    case LAG, USUAL_LAG, ADDED_LAG -> {
                         // An Aurora cluster can also replicate from an external server, so read the replication status
                         // first.
                         ReplicationStatus status = dialect.readReplicationStatus();

@@ -110,6 +110,11 @@ public record MySqlSettings(
     }
 
     @Override
+    public boolean hasAddedLag() {
+        return queries.contains(MetricQuery.BuiltInQuery.ADDED_LAG);
+    }
+
+    @Override
     public MySqlSettings withoutMetric(int metric) {
         List<MetricQuery> remaining = new ArrayList<>(queries);
         remaining.remove(metric);
@@ -120,7 +125,8 @@ public record MySqlSettings(
     public LagMethod lagMethod(int metric) {
         return switch (queries.get(metric)) {
             case MetricQuery.BuiltInQuery.LAG -> LagMethod.BY_POSITION;
-            case MetricQuery.BuiltInQuery.USUAL_LAG -> LagMethod.BY_POSITION_IF_POSSIBLE;
+            case MetricQuery.BuiltInQuery.USUAL_LAG, MetricQuery.BuiltInQuery.ADDED_LAG ->
+                LagMethod.BY_POSITION_IF_POSSIBLE;
             default -> LagMethod.OF_THE_SERVER;
         };
     }

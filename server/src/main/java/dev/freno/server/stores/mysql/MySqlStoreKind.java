@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the configuration of MySQL and MariaDB stores from {@code Stores.MySQL}. */
@@ -77,7 +78,15 @@ public final class MySqlStoreKind implements StoreKind {
     @Override
     public DatabaseSettings readSettings(ConfigSection store, Map<String, ConfigSection> metrics) {
         List<MetricQuery> queries = new ArrayList<>();
-        metrics.forEach((name, metric) -> queries.add(readMetricQuery(metric, metric == store ? null : name)));
+        Set<String> configured = store.namedSubsections("Metrics", store, null).keySet();
+        metrics.forEach((name, metric) -> {
+            MetricQuery query = readMetricQuery(metric, metric == store ? null : name);
+            boolean isAdded = metric != store && !configured.contains(name);
+            queries.add(
+                    isAdded && query == MetricQuery.BuiltInQuery.USUAL_LAG
+                            ? MetricQuery.BuiltInQuery.ADDED_LAG
+                            : query);
+        });
         if (queries.contains(MetricQuery.BuiltInQuery.COARSE_LAG) && hasSeeds(store)) {
             store.reportError(
                     "ThrottleThreshold",

@@ -66,6 +66,11 @@ public interface ServerSettings extends DatabaseSettings {
         throw new UnsupportedOperationException("all metrics of this kind of store always apply");
     }
 
+    /** Returns whether freno has added the lag, because the store's configuration names only load metrics. */
+    default boolean hasAddedLag() {
+        return false;
+    }
+
     /** Returns how the metric at this index is measured. */
     default LagMethod lagMethod(int metric) {
         return LagMethod.OF_THE_SERVER;

@@ -67,14 +67,15 @@ public final class MetricTargets {
 
     /**
      * Returns whether a MySQL primary counts in a lag metric, with a lag of 0. It does if none of its replicas counts:
-     * otherwise, skipping the only replica would leave the store without hosts, and checks would be refused.
+     * otherwise, skipping the only replica would leave the store without hosts, and checks would be refused. A list of
+     * only the primary is a mistake if its configuration asks for the lag, but not if it names only load metrics.
      */
     public boolean countsPrimaryInLagMetric(InstanceKey server, int metric) {
-        boolean findsAllReplicas = config.source().findsAllReplicas();
-        ProbedServer primary = hostList.skipped().isEmpty() && !findsAllReplicas ? null : loops.find(server);
+        boolean mayLackReplicas = config.source().findsAllReplicas() || settings.hasAddedLag();
+        ProbedServer primary = hostList.skipped().isEmpty() && !mayLackReplicas ? null : loops.find(server);
         return primary != null
                 && canCountWithoutReplicas(primary, metric)
-                && (findsAllReplicas || hostList.hasSkippedHosts())
+                && (mayLackReplicas || hostList.hasSkippedHosts())
                 && (topology.clusterServers().isOnlyCountedServer(primary) || reportsAuroraReaders(primary));
     }
 

@@ -45,7 +45,8 @@ class ServerPollerTest {
         var connections = node.shareOf("shop", ConnectionBudget.Purpose.MONITORING);
         return new ServerPoller<>(
                 new DiscoveryConnector(login, Duration.ofSeconds(1), connections, moments),
-                connection -> MySqlReportReader.read(connection, new RecentDumpThreads(moments), new GhostChangelogLookup(moments)),
+                connection -> MySqlReportReader.read(
+                        connection, new RecentDumpThreads(moments), new GhostChangelogLookup(moments)),
                 moments);
     }
 

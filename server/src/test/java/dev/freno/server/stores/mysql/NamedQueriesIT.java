@@ -12,6 +12,7 @@ import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.MariaDbTestServer;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
+import dev.freno.server.LocalNode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -68,6 +69,31 @@ class NamedQueriesIT {
             lab.stopReplicaIoThread(0);
             status.awaitFailure(replica, ProbeFailureKind.REPLICATION_BROKEN);
             heartbeat.awaitValue(replica, value -> value > 2);
+        }
+    }
+
+    /** A list of one server whose Metrics had only the load was refused as "not a replica". */
+    @Test
+    void lagThatFrenoAddsAllowsALonePrimaryAndStillRefusesAStoppedReplica() {
+        String load = "\"Metrics\": {\"threads-running\": {\"Ask\": \"primary\", \"ThrottleThreshold\": 100}}";
+        String threads = "\"Metrics\": {\"threads-running\": {\"ThrottleThreshold\": 100}}";
+        String primary = lab.primary().address();
+        String clusters = String.join(
+                ",",
+                LocalNode.clusterJson("lone", load, primary),
+                LocalNode.clusterJson("asked", "\"Metrics\": {\"lag\": {}}", primary),
+                LocalNode.clusterJson("pair", load, primary, lab.replica(0).address()),
+                LocalNode.clusterJson("replica", threads, lab.replica(0).address()));
+        String stores = """
+                "MySQL": {"User": "%s", "Password": "%s", "ThrottleThreshold": 2, %s, "Clusters": {%s}}
+                """.formatted(
+                        lab.probeUser().name(), lab.probeUser().password(), LocalNode.LONG_TIMEOUT_KEYS, clusters);
+        try (LocalNode node = LocalNode.prepareConfigWithKeys("", stores).start()) {
+            List.of("lone", "pair", "replica").forEach(store -> node.awaitCheckStatus(store, 200));
+            lab.stopReplicaIoThread(0);
+            List.of("pair", "replica").forEach(store -> node.awaitCheckStatus(store, 429));
+            node.awaitCheckStatus("asked", 500);
+            node.awaitCheckStatus("lone", 200);
         }
     }
 

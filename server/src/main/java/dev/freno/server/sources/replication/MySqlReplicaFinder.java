@@ -297,7 +297,7 @@ record MySqlReplicaFinder(
         KnownServer server = round.servers().at(source);
         boolean hasUnlisted = !new UnreachedReplicaTracker(round, poller, source, report).areAllReadersIdentified()
                 && server != null
-                && server.unreached().leastCount() > 0;
+                && (server.unreached().leastCount() > 0 || report.connectedReplicas() > 0);
         // Without PROCESS, MySQL does not even reveal whether it has replicas.
         boolean mayHaveUnlisted = report.replicas() == null
                 && report.connectedReplicas() < 0

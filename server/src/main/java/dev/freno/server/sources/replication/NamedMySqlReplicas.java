@@ -8,6 +8,7 @@ import dev.freno.server.topology.ServerIdentity;
 import dev.freno.server.topology.ServerMatcher;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,36 +30,44 @@ record NamedMySqlReplicas(DiscoveryRound round, ServerPoller<MySqlReport> poller
 
     /** Returns whether a source has sessions that read its binary log, and the named replicas explain all of them. */
     boolean explainAllReadersOf(MySqlReport source) {
-        return source.connectedReplicas() > 0 && source.connectedReplicas() <= countReplicasOf(source);
+        return source.connectedReplicas() > 0
+                && source.connectedReplicas()
+                        <= countReplicasOf(source, address -> !round.isSkipped(address) && !round.isIgnored(address));
     }
 
-    private int countReplicasOf(MySqlReport source) {
+    /** Returns whether each reader may be a named replica, including a skipped one whose session has outlasted it. */
+    boolean mayExplainAllReadersOf(MySqlReport source) {
+        return source.connectedReplicas() <= countReplicasOf(source, address -> !round.isIgnored(address));
+    }
+
+    private int countReplicasOf(MySqlReport source, Predicate<InstanceKey> countsIfStopped) {
         return (int) round.settings().replicas().stream()
-                .flatMap(address -> Stream.ofNullable(findIdentityIfReplicaOf(source, address)))
+                .flatMap(address ->
+                        Stream.ofNullable(findIdentityIfReplicaOf(source, address, countsIfStopped.test(address))))
                 .distinct()
                 .count();
     }
 
     /**
-     * An idle source keeps the session of a replica that has stopped. Such a replica may explain a session as long as it
+     * An idle source keeps the session of a replica that has stopped. Such a replica surely explains a session only while it
      * holds jobs itself. A replica whose channels freno cannot read explains only a session on the primary.
      */
-    private @Nullable ServerIdentity findIdentityIfReplicaOf(MySqlReport source, InstanceKey address) {
-        boolean holdsJobs = !round.isSkipped(address) && !round.isIgnored(address);
+    private @Nullable ServerIdentity findIdentityIfReplicaOf(
+            MySqlReport source, InstanceKey address, boolean countsIfStopped) {
         MySqlReport replica = poller.reportOf(address);
         if (replica == null) {
             KnownServer known = round.servers().at(address);
-            return holdsJobs && !isKnownAsReplica(source) && known != null && known.isReplica()
+            return countsIfStopped && !isKnownAsReplica(source) && known != null && known.isReplica()
                     ? known.identity()
                     : null;
         }
         boolean isReplicaOfSource = replica.channels() == null
-                ? (holdsJobs || replica.isReplicating())
+                ? (countsIfStopped || replica.isReplicating())
                         && !isKnownAsReplica(source)
                         && !ServerMatcher.isSameServer(replica.identity(), source.identity())
                 : replica.readableChannels().stream()
-                        .anyMatch(
-                                channel -> channel.leadsTo(source.identity()) && (holdsJobs || channel.isConnected()));
+                        .anyMatch(channel ->
+                                channel.leadsTo(source.identity()) && (countsIfStopped || channel.isConnected()));
         return isReplicaOfSource ? replica.identity() : null;
     }
 

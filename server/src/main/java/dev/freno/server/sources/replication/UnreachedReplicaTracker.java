@@ -88,7 +88,9 @@ record UnreachedReplicaTracker(
         if (areAllReadersIdentified()) {
             return countReplicas() >= before ? 0 : before;
         }
-        return report.connectedReplicas() > 0 ? Math.max(before, countReplicas()) : before;
+        return new NamedMySqlReplicas(round, poller).mayExplainAllReadersOf(report)
+                ? before
+                : Math.max(before, countReplicas());
     }
 
     /** Returns whether the account may list the source's replicas, or need not, because all of them are named. */

@@ -567,6 +567,33 @@ class MySqlDiscoveryTest {
         assertThat(findProblems()).isEmpty();
     }
 
+    /** The session that a quiet primary kept for a skipped, stopped replica held jobs until forget-host. */
+    @Test
+    void sessionOfASkippedReplicaThatHasStoppedHoldsJobsOnlyWhileItLasts() {
+        primary.server.mayListReplicas = false;
+        restartNaming(replica);
+        assertThat(findProblems()).isEmpty();
+        skip(replica.key());
+        replica.disconnectFrom(primary);
+        primary.server.replicas = List.of(List.of("2", "u2", "", "3306"));
+        assertThat(findProblems()).as("the session may be another replica's").isNotEmpty();
+        primary.server.replicas = List.of();
+        assertThat(findProblems()).isEmpty();
+        replica.replicateFrom(primary);
+        assertThat(findProblems()).isEmpty();
+    }
+
+    @Test
+    void readerThatNoSkippedReplicaCanExplainIsRemembered() {
+        primary.server.mayListReplicas = false;
+        restartNaming(replica);
+        skip(replica.key());
+        listReaders("3");
+        assertThat(findProblems()).isNotEmpty();
+        listReaders();
+        assertThat(findProblems()).singleElement().asString().contains("freno forget-host unlisted-replicas@shop");
+    }
+
     /** The replicas of a relay stalled unseen if the account had fewer privileges there than on the primary. */
     @Test
     void replicaThatMayHideItsOwnReplicasHoldsJobs() {

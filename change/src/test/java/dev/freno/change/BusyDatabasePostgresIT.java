@@ -517,6 +517,26 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(countRows("more_counters WHERE n = 7")).isOne();
     }
 
+    /** Regression: once the listed rows had stopped matching, the move also took an unlisted row with the same key. */
+    @Test
+    void moveFromAKeyListKeepsTheRowOfAnInheritingTableThatNeverMatched() throws SQLException {
+        createCounters();
+        executeSql(
+                "CREATE TABLE old_counters (LIKE counters)",
+                "CREATE TABLE more_counters () INHERITS (counters)",
+                "INSERT INTO more_counters VALUES (5000, 7)");
+        ChangeTask move =
+                new ChangeTask.Delete("counters", "n < 7 AND (SELECT count(*) FROM counters) > 1000", "old_counters");
+        runToEnd(createJob(move));
+        assertThat(countRows("old_counters")).isEqualTo(1_000);
+
+        executeSql("INSERT INTO counters SELECT * FROM old_counters", "UPDATE more_counters SET id = 990");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createJob(move)))
+                .withMessageContaining("same key");
+        assertThat(countRows("more_counters")).isOne();
+    }
+
     /** Regression: two rows with the same key were listed for different chunks, and both chunks updated both rows. */
     @Test
     void updateAlongAnIndexChangesDuplicateKeysOfInheritingTablesOnce() throws SQLException {

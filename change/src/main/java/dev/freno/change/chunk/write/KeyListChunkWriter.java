@@ -45,6 +45,7 @@ public final class KeyListChunkWriter implements ChunkWriter {
     private static final int FIRST_EASY_CHUNKS_NEEDED = 3;
 
     private final TransactionRunner transactions;
+    private final ChangePlan plan;
     private final TableKey key;
     private final ChangeWithWhereClause matching;
     private final RowSelector selector;
@@ -64,6 +65,7 @@ public final class KeyListChunkWriter implements ChunkWriter {
             RowSelector selector,
             LockingChunkWriter writer) {
         this.transactions = transactions;
+        this.plan = plan;
         this.key = plan.key();
         this.matching = matching;
         this.selector = selector;
@@ -150,6 +152,10 @@ public final class KeyListChunkWriter implements ChunkWriter {
                 matches.addAll(unverifiedKeys);
                 chosen = listed.stream().filter(matches::contains).toList();
                 unverifiedKeys = List.of();
+                // The list does not show which of two rows with the same key has matched.
+                if (chosen.size() > matches.size()) {
+                    throw LockingChunkWriter.duplicateKeyException(plan);
+                }
             } else {
                 checksum = null;
             }

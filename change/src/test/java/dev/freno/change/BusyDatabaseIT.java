@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link BusyDatabaseContract} on MariaDB. */
@@ -113,6 +114,50 @@ class BusyDatabaseIT extends BusyDatabaseContract implements StrictModeContract 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> runToEnd(createJob(move, connectionsForAccount(JOB))))
                 .withMessageContaining("would delete rows of orders without a copy");
+    }
+
+    /** Regression: after a failed chunk, the same command ended with 0, and rows were lost or had two copies. */
+    @ParameterizedTest
+    @CsvSource({
+        "MyISAM, InnoDB, PRIMARY KEY, ALTER TABLE numbers ENGINE=InnoDB",
+        "InnoDB, MyISAM, NOT NULL, ALTER TABLE archive ENGINE=InnoDB",
+        "MyISAM, MyISAM, NOT NULL, ALTER TABLE archive ENGINE=InnoDB"
+    })
+    void moveThatCannotRecoverFromAFailedChunkIsRefused(String source, String target, String key, String advice)
+            throws SQLException {
+        executeSql("ALTER TABLE numbers ENGINE=" + source, "CREATE TABLE archive (n INT " + key + ") ENGINE=" + target);
+        List<String> statements = List.of(
+                "INSERT INTO archive (n) SELECT n FROM numbers WHERE {chunk}", "DELETE FROM numbers WHERE {chunk}");
+
+        for (ChangeTask move : List.of(
+                new ChangeTask.Delete("numbers", "n > 0", "archive"), new ChangeTask.Statements(null, statements))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> runToEnd(createJob(move)))
+                    .withMessageContainingAll("cannot roll back", advice);
+        }
+        assertThat(countRows("archive")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"(n) SELECT n", "SELECT NULL, n"})
+    void moveToAMyIsamTableThatGeneratesItsKeyIsRefused(String copy) throws SQLException {
+        executeSql("CREATE TABLE archive (id INT AUTO_INCREMENT PRIMARY KEY, n INT) ENGINE=MyISAM");
+        List<String> move = List.of(
+                "INSERT INTO archive " + copy + " FROM numbers WHERE {chunk}", "DELETE FROM numbers WHERE {chunk}");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(new ChangeTask.Statements(null, move))))
+                .withMessageContaining("cannot roll back");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"InnoDB", "MyISAM"})
+    void moveToAMyIsamTableWithAUniqueKeyRuns(String source) throws SQLException {
+        executeSql("ALTER TABLE numbers ENGINE=" + source, "CREATE TABLE archive (n INT PRIMARY KEY) ENGINE=MyISAM");
+
+        runToEnd(createJob(new ChangeTask.Delete("numbers", "n > 0", "archive")));
+
+        assertThat(countRows("archive")).isEqualTo(1_000);
     }
 
     private void createChildInOtherDatabase(String action) throws SQLException {

@@ -150,6 +150,11 @@ public interface Dialect {
         return 1;
     }
 
+    /** Returns the table's own storage engine if that is non-transactional; otherwise null. */
+    default @Nullable String findOwnNonTransactionalEngine(Connection connection, String table) throws SQLException {
+        return null;
+    }
+
     /**
      * Returns the name of a non-transactional storage engine, such as MyISAM, if the table or a table named in its
      * triggers uses one; otherwise null.

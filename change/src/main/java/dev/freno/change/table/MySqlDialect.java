@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The SQL dialect of MySQL and MariaDB. Their JDBC drivers use the term "catalog" for a schema (database). */
@@ -274,20 +273,29 @@ public final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public @Nullable String findNonTransactionalEngine(Connection connection, String table) throws SQLException {
-        Stream<String> own = queryTableMetadata(
+    public @Nullable String findOwnNonTransactionalEngine(Connection connection, String table) throws SQLException {
+        return findEngineWithoutRollback(queryTableMetadata(
                 connection,
                 "SELECT engine FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
-                table)
-                .stream();
-        Stream<String> ofTriggers = queryTableMetadata(
+                table));
+    }
+
+    @Override
+    public @Nullable String findNonTransactionalEngine(Connection connection, String table) throws SQLException {
+        String own = findOwnNonTransactionalEngine(connection, table);
+        if (own != null) {
+            return own;
+        }
+        return findEngineWithoutRollback(queryTableMetadata(
                 connection,
                 "SELECT t.engine FROM information_schema.triggers JOIN information_schema.tables t"
                         + " ON t.table_schema = event_object_schema AND action_statement LIKE CONCAT('%', t.table_name, '%')"
                         + " WHERE event_object_schema = ? AND event_object_table = ?",
-                table)
-                .stream();
-        return Stream.concat(own, ofTriggers)
+                table));
+    }
+
+    private static @Nullable String findEngineWithoutRollback(List<String> engines) {
+        return engines.stream()
                 .filter(engine -> WITHOUT_ROLLBACK.contains(engine.toUpperCase(Locale.ROOT)))
                 .findFirst()
                 .orElse(null);

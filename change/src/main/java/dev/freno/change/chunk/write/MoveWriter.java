@@ -26,9 +26,6 @@ import java.util.List;
 public final class MoveWriter {
     private static final int DUPLICATE_KEY_IN_MYSQL = 1062;
 
-    /** MySQL's error for a write to a table such as MyISAM's, after a write to InnoDB in the same transaction. */
-    private static final int GTID_UNSAFE_ENGINE = 1785;
-
     /** The primary key that MySQL adds to a table with {@code sql_generate_invisible_primary_key}. */
     private static final String GENERATED_KEY = "my_row_id";
 
@@ -89,17 +86,12 @@ public final class MoveWriter {
         return ChunkWriter.Result.of(rows, List.of(copied.withRowCount(rows), deleted), result.nanos());
     }
 
-    /** Explains the errors that the plain statements would not get. Returns any other error as it is. */
+    /** Explains an error that the plain statements would not get. Returns any other error as it is. */
     private SQLException addAdvice(Connection connection, SQLException failed) throws SQLException {
         String table = plan.key().table();
         String archive = plan.tables().get(0);
         String advice = "";
-        if (failed.getErrorCode() == GTID_UNSAFE_ENGINE) {
-            advice = "with GTIDs, MySQL cannot copy to " + archive + " and delete from " + table
-                    + " in one transaction, because only one of their engines can roll back. Convert the table with"
-                    + " ALTER TABLE " + table
-                    + " ENGINE=InnoDB, which blocks its writers meanwhile, and run the same command again";
-        } else if (failed.getErrorCode() == DUPLICATE_KEY_IN_MYSQL
+        if (failed.getErrorCode() == DUPLICATE_KEY_IN_MYSQL
                 && plan.job().archive() != null
                 && plan.key().columnNames().equals(List.of("`" + GENERATED_KEY + "`"))
                 && String.valueOf(failed.getMessage()).contains("PRIMARY")

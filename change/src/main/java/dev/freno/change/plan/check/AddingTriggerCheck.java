@@ -1,5 +1,7 @@
 package dev.freno.change.plan.check;
 
+import static dev.freno.change.plan.check.EmbeddedAssignment.nameAt;
+
 import dev.freno.change.catalog.Catalog;
 import dev.freno.change.catalog.Catalog.TriggerEvent;
 import dev.freno.change.catalog.Routine;
@@ -12,10 +14,9 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.SqlTokenizer;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,10 +33,14 @@ import java.util.stream.Stream;
  */
 final class AddingTriggerCheck {
     private static final Set<String> WORDS_THAT_COMBINE_ROWS = Set.of("GROUP", "DISTINCT", "LIMIT", "OVER");
+    private static final Set<String> WORDS_BEFORE_STATEMENT = Set.of("BEGIN", "THEN", "ELSE", "LOOP");
+
+    /** The aggregates whose values for the chunks add up to the value for all rows. */
+    private static final Set<String> ADDITIVE_AGGREGATES = Set.of("count", "sum");
 
     /** Matches what follows the table in {@code FROM orders o WHERE o.id = NEW.id}, with spaces between the tokens. */
     private static final Pattern ONE_COLUMN_OF_OWN_ROW =
-            Pattern.compile("(\\S+ )?WHERE (\\S+ \\. )?(?<column>\\S+) = (NEW|OLD) \\. \\k<column>($| \\))");
+            Pattern.compile("(AS )?(\\S+ )?WHERE (\\S+ \\. )?(?<column>\\S+) = (NEW|OLD) \\. \\k<column>($| \\))");
 
     private final Catalog catalog;
     private final JobEffects effects;
@@ -57,26 +62,34 @@ final class AddingTriggerCheck {
         List<SqlCode> bodies = code.calledRoutines().stream()
                 .flatMap(routine -> Stream.ofNullable(SqlCode.ofBody(syntax, routine.source())))
                 .toList();
-        List<SqlCode> additions =
-                bodies.stream().flatMap(body -> findAdditions(body).stream()).toList();
-        if (additions.isEmpty()) {
-            return;
-        }
-        List<SqlTemplate> inputs = Stream.concat(
-                        additions.stream().map(SqlCode::sql),
-                        bodies.stream()
-                                .flatMap(body -> body.sql().splitStatements().stream())
-                                .map(AddingTriggerCheck::withoutChange))
+        List<SqlCode> statements = bodies.stream()
+                .flatMap(body -> body.sql().splitStatements().stream())
+                .map(SqlCode::new)
                 .toList();
+        List<SqlCode> additions = bodies.stream()
+                .flatMap(body -> findAdditions(body, trigger).stream())
+                .toList();
+        List<SqlTemplate> inputs = additions.isEmpty() ? List.of() : findInputs(additions, statements);
         for (ExpressionEffects.IndirectRead read : code.reads()) {
             if (effects.statementChanges(read)
                     && inputs.stream().anyMatch(sql -> queriesOtherRows(sql, read.table()))) {
                 throw refusal(trigger, "reads " + read.table().displayName() + ", which the job changes");
             }
         }
+        if (!trigger.firing().isPerStatement()) {
+            return;
+        }
         for (SqlCode addition : additions) {
-            if (trigger.firing().isPerStatement() && !addsForEachRow(addition, trigger, bodies)) {
+            if (!addsForEachRow(addition, trigger, statements)) {
                 throw refusal(trigger, "runs once for each statement");
+            }
+        }
+        for (SqlCode statement : statements) {
+            if (storesTotalOfTransitionTable(statement, trigger)) {
+                throw new RefusedException(
+                        Reason.NEEDS_ALL_ROWS,
+                        "the trigger " + trigger.name() + " stores a total of the rows that one statement has changed."
+                                + " In chunks, it would store the total of the last chunk");
             }
         }
     }
@@ -89,13 +102,21 @@ final class AddingTriggerCheck {
     }
 
     /** Returns the statements that insert rows which the body does not replace, or that add to a column. */
-    private static List<SqlCode> findAdditions(SqlCode body) {
-        boolean keepsInsertedRows = !TriggerCheck.replacesInsertedRows(body);
+    private static List<SqlCode> findAdditions(SqlCode body, Routine trigger) {
+        boolean keepsInsertedRows = !TriggerCheck.replacesInsertedRows(body)
+                || (trigger.firing().isPerStatement() && deletesOnlyAfterInserting(body));
         return body.sql().splitStatements().stream()
                 .map(SqlCode::new)
                 .filter(statement -> (keepsInsertedRows && isPlainInsert(statement))
-                        || !findAddedAmounts(statement.sql()).isEmpty())
+                        || !findIncrements(statement).isEmpty())
                 .toList();
+    }
+
+    /** Such a body trims a log. One that rebuilds a summary deletes first. */
+    private static boolean deletesOnlyAfterInserting(SqlCode body) {
+        List<TriggerEvent> events =
+                body.changes().stream().map(SqlCode.Change::event).toList();
+        return !events.contains(TriggerEvent.UPDATE) && events.indexOf(TriggerEvent.INSERT) == 0;
     }
 
     private static boolean isPlainInsert(SqlCode statement) {
@@ -103,41 +124,69 @@ final class AddingTriggerCheck {
                 && statement.changes().stream().anyMatch(change -> change.event() == TriggerEvent.INSERT);
     }
 
-    /** Returns, for each assignment such as {@code n = t.n + diff.amount}, the other names in it: {@code amount}. */
-    private static List<List<String>> findAddedAmounts(SqlTemplate statement) {
-        // The assignments of an upsert are found once its DO UPDATE stands alone.
-        int verb = statement.findKeyword(0, "UPDATE");
-        SqlTemplate sql = statement.tokenEquals(verb - 1, "DO")
-                ? statement.of(statement.textOfTokenRange(verb, statement.tokens.size()))
-                : statement;
-        List<List<String>> amounts = new ArrayList<>();
-        for (int column : sql.assignedColumnIndexes()) {
-            int group = sql.tokens.get(column).group();
-            int end = sql.findKeyword(column, group, Set.of("FROM", "WHERE", "RETURNING"));
-            List<String> names = new ArrayList<>();
-            boolean hasSum = false;
-            for (int i = column + 1; i < end && !endsAssignment(sql, i, group); i++) {
-                hasSum |= sql.tokenEquals(i, "+") || sql.tokenEquals(i, "-");
-                if (!sql.tokens.get(i).isLiteral() && !sql.tokenEquals(i + 1, ".") && !sql.tokenEquals(i + 1, "(")) {
-                    names.add(nameAt(sql, i));
-                }
-            }
-            names.removeIf(String::isEmpty);
-            if (hasSum && names.remove(nameAt(sql, column))) {
-                amounts.add(names);
+    private static List<EmbeddedAssignment> findIncrements(SqlCode statement) {
+        return EmbeddedAssignment.findAll(statement.sql()).stream()
+                .filter(EmbeddedAssignment::accumulates)
+                .toList();
+    }
+
+    /** Returns the SQL that can decide whether the trigger adds something, and what. */
+    private static List<SqlTemplate> findInputs(List<SqlCode> additions, List<SqlCode> statements) {
+        List<SqlTemplate> candidates = Stream.concat(
+                        additions.stream().map(addition -> withoutOverwrites(addition.sql())),
+                        statements.stream().map(statement -> withoutChange(statement.sql())))
+                .toList();
+        return IntStream.range(0, candidates.size())
+                .mapToObj(i -> i < additions.size() ? candidates.get(i) : withoutUnusedQuery(candidates, i))
+                .toList();
+    }
+
+    /** Leaves out the count of {@code SET n = (SELECT count(*) …), version = version + 1}, which the last chunk corrects. */
+    private static SqlTemplate withoutOverwrites(SqlTemplate statement) {
+        List<EmbeddedAssignment> assignments = EmbeddedAssignment.findAll(statement);
+        SqlTemplate rest = statement;
+        for (int i = assignments.size() - 1; i >= 0; i--) {
+            EmbeddedAssignment assignment = assignments.get(i);
+            if (!assignment.accumulates()) {
+                rest = rest.of(rest.replaceTokens(assignment.column(), assignment.end(), "NULL"));
             }
         }
-        return amounts;
+        return rest;
     }
 
-    private static boolean endsAssignment(SqlTemplate sql, int token, int group) {
-        int groupOfToken = sql.tokens.get(token).group();
-        return groupOfToken < group || (groupOfToken == group && sql.tokenEquals(token, ","));
+    /** Leaves out a {@code SELECT … INTO n} or {@code n := …} whose variables none of the other inputs reads. */
+    private static SqlTemplate withoutUnusedQuery(List<SqlTemplate> inputs, int index) {
+        SqlTemplate sql = inputs.get(index);
+        int start = IntStream.range(0, sql.tokens.size())
+                .filter(i -> sql.tokens.get(i).group() < 0 && sql.isKeyword(i, WORDS_BEFORE_STATEMENT))
+                .map(i -> i + 1)
+                .max()
+                .orElse(0);
+        Set<String> variables = new HashSet<>();
+        int into = sql.findKeyword(start, "INTO");
+        if (isAssigned(sql, start)) {
+            variables.add(nameAt(sql, start));
+        } else if (sql.tokenEquals(start, "SELECT") && into < sql.tokens.size()) {
+            variables.add("found");
+            IntStream.range(into + 1, sql.findKeyword(into, "FROM")).forEach(i -> variables.add(nameAt(sql, i)));
+        }
+        variables.remove("");
+        boolean isUsed = variables.isEmpty()
+                || IntStream.range(0, inputs.size())
+                        .anyMatch(other -> other != index && readsVariable(inputs.get(other), variables));
+        return isUsed ? sql : sql.of(sql.textOfTokenRange(0, start));
     }
 
-    private static String nameAt(SqlTemplate sql, int token) {
-        List<String> name = sql.qualifiedNameAt(token);
-        return name.isEmpty() ? "" : name.get(0).toLowerCase(Locale.ROOT);
+    private static boolean isAssigned(SqlTemplate sql, int token) {
+        return sql.tokenEquals(token + 1, ":") && sql.tokenEquals(token + 2, "=");
+    }
+
+    /** The first word of a statement can only declare or assign a variable. */
+    private static boolean readsVariable(SqlTemplate sql, Set<String> variables) {
+        return IntStream.range(1, sql.tokens.size())
+                .anyMatch(i -> variables.contains(nameAt(sql, i))
+                        && !sql.isKeyword(i - 1, Set.of("DECLARE", "INTO"))
+                        && !isAssigned(sql, i));
     }
 
     /** Returns what a statement computes before its change, such as the condition of an {@code IF}. That can guard an addition. */
@@ -168,22 +217,45 @@ final class AddingTriggerCheck {
     }
 
     /** Whether a statement copies the rows of a transition table, or adds an amount that it computes from them. */
-    private boolean addsForEachRow(SqlCode statement, Routine trigger, List<SqlCode> bodies) throws SQLException {
-        if (!isPlainInsert(statement)) {
-            // An amount can be a variable, as after SELECT count(*) INTO amount FROM old_rows.
-            Set<String> wordsBesideTransitionTables = bodies.stream()
-                    .flatMap(body -> body.sql().splitStatements().stream())
-                    .map(SqlCode::new)
-                    .filter(other -> readsTransitionTable(other, trigger))
-                    .flatMap(other -> other.words().stream())
-                    .collect(Collectors.toSet());
-            return findAddedAmounts(statement.sql()).stream()
-                    .noneMatch(names -> Collections.disjoint(names, wordsBesideTransitionTables));
+    private boolean addsForEachRow(SqlCode statement, Routine trigger, List<SqlCode> statements) throws SQLException {
+        if (isPlainInsert(statement)) {
+            return readsTransitionTable(statement, trigger)
+                    && !statement.sql().containsKeyword(WORDS_THAT_COMBINE_ROWS)
+                    && findAggregates(statement).isEmpty();
         }
-        return readsTransitionTable(statement, trigger)
-                && !statement.sql().containsKeyword(WORDS_THAT_COMBINE_ROWS)
-                && catalog.routines(statement.calls()).stream()
-                        .noneMatch(routine -> routine.kind() == Routine.Kind.AGGREGATE);
+        // An amount can be a variable, as after SELECT count(*) INTO amount FROM old_rows.
+        Set<String> wordsBesideTransitionTables = statements.stream()
+                .filter(other -> readsTransitionTable(other, trigger))
+                .flatMap(other -> other.words().stream())
+                .collect(Collectors.toSet());
+        for (EmbeddedAssignment increment : findIncrements(statement)) {
+            if (Collections.disjoint(increment.findOtherNames(), wordsBesideTransitionTables)
+                    || (readsTransitionTable(increment.value(), trigger)
+                            && !ADDITIVE_AGGREGATES.containsAll(findAggregates(increment.value())))) {
+                return false;
+            }
+        }
+        SqlTemplate sql = statement.sql();
+        return IntStream.range(0, sql.tokens.size())
+                .noneMatch(i -> ADDITIVE_AGGREGATES.contains(nameAt(sql, i)) && sql.tokenEquals(i + 2, "DISTINCT"));
+    }
+
+    private boolean storesTotalOfTransitionTable(SqlCode statement, Routine trigger) throws SQLException {
+        for (EmbeddedAssignment assignment : EmbeddedAssignment.findAll(statement.sql())) {
+            if (!assignment.readsOldValue()
+                    && readsTransitionTable(assignment.value(), trigger)
+                    && !Collections.disjoint(ADDITIVE_AGGREGATES, findAggregates(assignment.value()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private List<String> findAggregates(SqlCode code) throws SQLException {
+        return catalog.routines(code.calls()).stream()
+                .filter(routine -> routine.kind() == Routine.Kind.AGGREGATE)
+                .map(Routine::name)
+                .toList();
     }
 
     private static boolean readsTransitionTable(SqlCode statement, Routine trigger) {

@@ -18,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs jobs that fire PostgreSQL's triggers, in the schema of {@link EffectsContract}. */
 abstract class PostgresTriggerContract extends EffectsContract {
@@ -250,7 +251,16 @@ abstract class PostgresTriggerContract extends EffectsContract {
             delimiter = '|',
             value = {
                 "FOR EACH STATEMENT | UPDATE tally SET n = n + 1",
+                "FOR EACH STATEMENT | UPDATE tally SET n = n * 2",
+                "FOR EACH STATEMENT | UPDATE tally t SET n = (SELECT t.n + 1 FROM pair)",
                 "FOR EACH STATEMENT | INSERT INTO tally VALUES (0)",
+                "FOR EACH STATEMENT | INSERT INTO tally VALUES (0); DELETE FROM tally WHERE n < 0",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET n = (SELECT count(*) FROM gone)",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET n = n + (SELECT max(total) FROM gone)",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET n = n + d.c FROM (SELECT count(DISTINCT total) c FROM gone) d",
+                "FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; INSERT INTO tally VALUES (c); END",
+                "FOR EACH ROW | DECLARE c INT; BEGIN c := (SELECT count(*) FROM orders); IF c > 0 THEN INSERT INTO tally VALUES (1); END IF; END",
+                "FOR EACH ROW | DECLARE c INT; BEGIN SELECT id INTO c FROM orders; IF FOUND THEN INSERT INTO tally VALUES (1); END IF; END",
                 "FOR EACH STATEMENT | INSERT INTO pair VALUES (1, 0) ON CONFLICT (id) DO UPDATE SET n = pair.n + 1",
                 "REFERENCING OLD TABLE gone | INSERT INTO tally SELECT count(*) FROM gone",
                 "REFERENCING OLD TABLE gone | UPDATE tally SET n = tally.n - 1 FROM gone",
@@ -280,6 +290,8 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "REFERENCING OLD TABLE gone | INSERT INTO tally SELECT count(*), 1 FROM gone"
                         + " ON CONFLICT (id) DO UPDATE SET n = tally.n + excluded.n",
                 "REFERENCING OLD TABLE gone | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM gone; UPDATE tally SET n = n - c; END",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET n = greatest(n, (SELECT max(id) FROM gone))",
+                "FOR EACH STATEMENT | DELETE FROM tally; INSERT INTO tally SELECT count(*) FROM orders",
                 "FOR EACH ROW | UPDATE tally SET n = n - OLD.id"
             })
     void triggerThatAddsForEachRowOrOverwritesRuns(String firing, String body) throws SQLException {
@@ -287,6 +299,25 @@ abstract class PostgresTriggerContract extends EffectsContract {
         createTrigger("AFTER DELETE ON orders " + firing, body);
 
         assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT * FROM tally ORDER BY n");
+    }
+
+    /** Regression: freno refused a trigger that recounts, although nothing that it adds depends on the count. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; UPDATE tally SET total = c WHERE id = 0;"
+                        + " INSERT INTO history VALUES (OLD.id); END",
+                "DECLARE c INT; BEGIN c := (SELECT count(*) FROM orders); UPDATE tally SET total = c WHERE id = 0;"
+                        + " INSERT INTO history VALUES (OLD.id); END",
+                "UPDATE tally SET total = (SELECT count(*) FROM orders), version = version + 1",
+                "UPDATE tally SET total = (SELECT sum(total) - 1 FROM orders)",
+                "INSERT INTO history SELECT o.id FROM orders AS o WHERE o.id = OLD.id; UPDATE tally SET total = 1"
+            })
+    void triggerThatRecountsBesideAnAdditionRuns(String body) throws SQLException {
+        execute("CREATE TABLE tally AS SELECT 0 AS id, 0 AS total, 0 AS version", "CREATE TABLE history (id INT)");
+        createTrigger("AFTER DELETE ON orders FOR EACH ROW", body);
+
+        assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT *, (SELECT sum(id) FROM history) FROM tally");
     }
 
     /** Regression: freno refused the audit trigger of PostgreSQL's manual because of its branch for inserts. */

@@ -4,6 +4,9 @@
 # The dump has small INSERT statements that commit one by one.
 # A replica should apply each within a fifth of the threshold.
 #
+# After a load that stopped, drop the tables that it has created: they lack rows and keys, and
+# their sequences are not advanced.
+#
 # The dump builds its indexes at the end, without pacing. For a large table, create the table
 # and its indexes first, and use dump_rows_postgresql.sh.
 

@@ -121,6 +121,25 @@ class DocumentedImportsIT {
         }
     }
 
+    /** Regression: a load that stopped left its rows ahead of the sequence, so the application's inserts failed. */
+    @Test
+    @NeedsProgram({Program.POSTGRES, Program.PSQL})
+    void dumpOfOnlyTheRowsAdvancesTheSequenceBeforeItsFirstRow() throws IOException {
+        try (PostgresCluster lab = PostgresCluster.start(TestClusterConfig.ofReplicas(0))) {
+            lab.primary().execute("create database old_shop", "create database shop");
+
+            List<String> output = runScript(
+                    exportLogin(lab),
+                    "psql old_shop -c 'create table orders (id serial, n int)'",
+                    "psql old_shop -c 'insert into orders (n) select generate_series(1, 200)'",
+                    "psql shop -c 'create table orders (id serial, n int check (n < 150))'",
+                    "{ " + Recipes.read("dump_rows_postgresql.sh") + "\n} || echo stopped",
+                    "psql shop -qAt -c 'insert into orders default values' -c 'select count(*), max(id) from orders'");
+
+            assertThat(output).endsWith("stopped", "101|201");
+        }
+    }
+
     /** Regression: a second run at the same local time replaced the only copy of the first run's rows. */
     @ParameterizedTest
     @CsvSource({"archive_postgresql.sh, pg_dump", "archive_mysql.sh, mysqldump"})

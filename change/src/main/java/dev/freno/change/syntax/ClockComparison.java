@@ -94,7 +94,18 @@ public record ClockComparison(Set<String> words, Offset offset, boolean separate
         int end = at + (isComparisonSign(sql, at + 1) ? 2 : 1);
         String operator = at < term.end() ? sql.textOfTokenRange(at, end).toUpperCase(Locale.ROOT) : "";
         Set<String> harmless = at < reading.start() ? Set.of("<", ">=", "BETWEEN") : Set.of(">", "<=");
-        return new ClockComparison(wordsOf(term), Offset.of(term), !harmless.contains(operator));
+        Offset offset =
+                operator.isEmpty() || operator.startsWith("BETWEEN") ? Offset.of(term) : findOffset(term, at, reading);
+        return new ClockComparison(wordsOf(term), offset, !harmless.contains(operator));
+    }
+
+    /** What is added to the column counts as subtracted from the clock, as in {@code deleted + interval '30 days' < now()}. */
+    private static Offset findOffset(Span term, int operator, Span reading) {
+        Span left = new Span(term.source(), term.start(), operator);
+        Span right = new Span(term.source(), operator, term.end());
+        Offset ofClock = Offset.of(operator < reading.start() ? right : left);
+        Offset ofColumn = Offset.of(operator < reading.start() ? left : right);
+        return ofClock.sign() == 0 && ofColumn.sign() > 0 ? new Offset(-1, ofColumn.amount()) : Offset.of(term);
     }
 
     private static boolean isComparisonSign(SqlTemplate sql, int token) {

@@ -281,6 +281,8 @@ abstract class FixedTimeContract {
                 "UPDATE orders SET seen = cutoff() WHERE created < NOW(); DELETE FROM orders WHERE created < NOW()",
                 "UPDATE orders SET seen = NOW() WHERE id > 10; DELETE FROM orders WHERE seen < NOW() OR seen IS NULL",
                 "UPDATE orders SET seen = NOW() WHERE id > 10; DELETE FROM orders WHERE seen <= NOW() - INTERVAL '1' DAY OR id <= 10",
+                "UPDATE orders SET seen = NOW() WHERE id > 10; DELETE FROM orders WHERE seen + INTERVAL '30' DAY < NOW() OR id <= 10",
+                "UPDATE orders SET seen = NOW() WHERE id > 10; DELETE FROM orders WHERE NOW() >= seen + INTERVAL '30' DAY OR id <= 10",
             })
     void scriptWhoseResultDoesNotDependOnAnotherClockIsAccepted(String script) throws SQLException {
         new Command(script, ResumeMode.AUTOMATIC).finish();

@@ -80,6 +80,8 @@ final class PostgreSqlRoutines {
             + " (SELECT string_agg(concat_ws(chr(10), s.tgoldtable, s.tgnewtable), chr(10) ORDER BY s.tgname)"
             + " FROM pg_trigger s WHERE s.tgrelid = pg_trigger.tgrelid AND s.tgfoid = pg_trigger.tgfoid)"
             + " AS transition_tables,"
+            + " CASE WHEN tgqual IS NOT NULL THEN substring(pg_get_triggerdef(pg_trigger.oid)"
+            + " FROM ' WHEN [(](.*)[)] EXECUTE ') END AS when_clause,"
             + " quote_ident(split_part(encode(tgargs, 'escape'), chr(92) || '000', 1)) AS first_argument, " + FUNCTION
             + """
             FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
@@ -187,7 +189,8 @@ final class PostgreSqlRoutines {
             String function = row.getOrDefault("proname", "");
             String source = row.getOrDefault("source", "");
             if (source.isEmpty() && COLUMN_SETTING_TRIGGERS.contains(function)) {
-                source = "NEW." + row.get("first_argument") + " := NULL; RETURN NEW";
+                String value = function.equals("moddatetime") ? "CURRENT_TIMESTAMP" : "NULL";
+                source = "NEW." + row.get("first_argument") + " := " + value + "; RETURN NEW";
             } else if (source.isEmpty() && function.equals("lo_manage")) {
                 source = "PERFORM lo_unlink(OLD." + row.get("first_argument") + "); RETURN NEW";
             } else if (source.isEmpty() && HARMLESS_TRIGGERS.contains(function)) {
@@ -209,7 +212,8 @@ final class PostgreSqlRoutines {
                             "t".equals(row.get("has_recursion_guard")),
                             PostgreSqlNames.toLowerCase(row.getOrDefault("transition_tables", ""))
                                     .lines()
-                                    .toList())));
+                                    .toList(),
+                            row.getOrDefault("when_clause", ""))));
         }
         for (Map<String, String> row : tableQueries.rows(RULES, tableOid, ruleType)) {
             triggers.add(new Routine(

@@ -33,10 +33,15 @@ public record Routine(
      *     trigger, rather than the user's statement, changes the row
      * @param transitionTables the lower-case names after {@code REFERENCING} in all triggers of the table that call this
      *     function. Such a function has a branch for each event, and only the branch of the firing trigger can run
+     * @param condition the expression after {@code WHEN}; empty if there is none
      */
     public record Firing(
-            boolean isPerStatement, List<String> updateOf, boolean hasRecursionGuard, List<String> transitionTables) {
-        static final Firing EACH_ROW = new Firing(false, List.of(), false, List.of());
+            boolean isPerStatement,
+            List<String> updateOf,
+            boolean hasRecursionGuard,
+            List<String> transitionTables,
+            String condition) {
+        static final Firing EACH_ROW = new Firing(false, List.of(), false, List.of(), "");
 
         public boolean isFiredByUpdateOf(Set<String> columns) {
             return updateOf.isEmpty() || updateOf.stream().anyMatch(columns::contains);

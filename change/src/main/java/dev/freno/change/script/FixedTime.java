@@ -78,6 +78,11 @@ record FixedTime(long micros) {
                 .toList();
     }
 
+    /** PostgreSQL converts {@code 'today'} when it creates a policy or a trigger, so such a string in a definition is text. */
+    static boolean isReadByDefinition(SqlTemplate definition) {
+        return ClockReading.findIn(definition).stream().anyMatch(reading -> reading.kind() != Kind.STRING);
+    }
+
     static boolean isNeededBy(ParsedJob job) {
         return job.changes().stream()
                 .anyMatch(change -> !findReadings(change, true).isEmpty());

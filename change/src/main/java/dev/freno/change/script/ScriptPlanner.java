@@ -1,12 +1,16 @@
 package dev.freno.change.script;
 
 import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.TableId;
 import dev.freno.change.checkpoint.JobsTable;
 import dev.freno.change.cost.ChunkCostProbe;
 import dev.freno.change.guard.GuardedPlan;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.plan.RepeatSafety;
 import dev.freno.change.plan.check.UncopiedChildRowsException;
+import dev.freno.change.plan.effects.SqlCode;
+import dev.freno.change.plan.effects.Write;
+import dev.freno.change.plan.effects.WriteFinder;
 import dev.freno.change.plan.planner.JobPlanner;
 import dev.freno.change.script.Script.Job;
 import dev.freno.change.session.JobConnectionFactory;
@@ -18,6 +22,7 @@ import dev.freno.change.syntax.NormalizedSql;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.SqlTokenizer;
+import dev.freno.change.syntax.TableSource;
 import dev.freno.change.table.Dialect;
 import dev.freno.change.task.ChangeTask;
 import dev.freno.change.task.CliOptionsToSql;
@@ -260,7 +265,8 @@ final class ScriptPlanner {
         }
         RepeatSafety safety = plan.repeatSafety();
         return (task.changes().size() > 1 || !safety.guardCondition().isEmpty() || safety.doneMark() != null)
-                && StoredTimes.areTestedWithin(connection(), task.changes());
+                && StoredTimes.areTestedWithin(
+                        connection(), task.changes(), plan.effects().writes());
     }
 
     private boolean hasOtherJobs(int statementsOfJob) {
@@ -339,7 +345,12 @@ final class ScriptPlanner {
             }
         }
         if (hasOtherJobs(end - start)) {
-            String cause = clocks.checkJob(connection(), pendingSettings, statements.subList(start, end));
+            String cause = clocks.checkJob(
+                    connection(),
+                    pendingSettings,
+                    statements.subList(start, end),
+                    findWritesThatFireTriggers(plan, last),
+                    () -> findWordsOfOtherJobs(start, end));
             if (!cause.isEmpty()) {
                 throw new RefusedException(Reason.UNKNOWN_EFFECTS, script.formatRefusal(cause, start));
             }
@@ -352,6 +363,34 @@ final class ScriptPlanner {
         hashes.advanceTo(script, end);
         String identity = selectIdentity(hashes.asTyped(), hashes.normalized());
         addJob(Objects.requireNonNull(task), plan, identity, statements.subList(start, end), warnings);
+    }
+
+    /** A move of parent rows has no plan until an earlier job has moved their children. */
+    private List<Write> findWritesThatFireTriggers(@Nullable ChangePlan plan, SqlTemplate last) throws SQLException {
+        if (flags.allowsTriggers()) {
+            return List.of();
+        }
+        if (plan != null) {
+            boolean firesTriggers = !plan.effects().triggers().isEmpty();
+            return firesTriggers ? plan.effects().writes() : List.of();
+        }
+        Catalog catalog = Catalog.of(connection(), Dialect.of(connection()));
+        List<Write> writes = new ArrayList<>();
+        for (TableSource.Table table : last.tree().changedTables()) {
+            TableId id = catalog.resolve(table.name().text());
+            writes.addAll(id == null ? List.of() : WriteFinder.findWritesOfDelete(catalog, last.syntax, id));
+        }
+        return writes;
+    }
+
+    private Set<String> findWordsOfOtherJobs(int start, int end) {
+        Set<String> words = new HashSet<>();
+        for (int i = 0; i < statements.size(); i++) {
+            if (kinds.get(i) == StatementKind.CHANGE && (i < start || i >= end)) {
+                words.addAll(new SqlCode(statements.get(i)).words());
+            }
+        }
+        return words;
     }
 
     /** Only for rows that are deleted afterwards: a second run of a mere copy would add them again, instead of failing. */

@@ -2,9 +2,12 @@ package dev.freno.change.script;
 
 import dev.freno.change.catalog.Catalog;
 import dev.freno.change.catalog.Catalog.ColumnDefinition;
+import dev.freno.change.catalog.Catalog.TriggerEvent;
 import dev.freno.change.catalog.TableId;
+import dev.freno.change.plan.effects.ExpressionEffects;
 import dev.freno.change.plan.effects.Names;
 import dev.freno.change.plan.effects.SqlCode;
+import dev.freno.change.plan.effects.Write;
 import dev.freno.change.syntax.ClockComparison;
 import dev.freno.change.syntax.ClockComparison.Offset;
 import dev.freno.change.syntax.ClockReading;
@@ -14,13 +17,16 @@ import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.table.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The columns in which the earlier statements of a script store the time of each chunk. That time is later than the
@@ -28,28 +34,35 @@ import java.util.Set;
  * keep the rows that it deletes in one transaction. Not thread-safe.
  */
 final class StoredTimes {
-    /** The names are in lower case, and the table's is without its schema. */
-    private record Column(String table, String name, Offset offset) {}
+    /**
+     * The names are in lower case, and the table's is without its schema.
+     *
+     * @param trigger the trigger that stores the time; empty if the statement does
+     */
+    record Column(String table, String name, Offset offset, String trigger) {}
 
     private final Set<Column> columns = new LinkedHashSet<>();
 
     /** Returns whether the conditions of a job test a time that the job itself stores. */
-    static boolean areTestedWithin(Connection connection, List<SqlTemplate> changes) throws SQLException {
+    static boolean areTestedWithin(Connection connection, List<SqlTemplate> changes, List<Write> writes)
+            throws SQLException {
         Catalog catalog = Catalog.of(connection, Dialect.of(connection));
         StoredTimes stored = new StoredTimes();
+        SqlTokenizer syntax = changes.get(0).syntax;
+        stored.addIndirect(catalog, syntax, writes, TriggerClock.findAll(catalog, syntax, writes));
         for (SqlTemplate change : changes) {
             stored.add(catalog, change);
-            if (!stored.findTestedColumn(connection, change).isEmpty()) {
+            if (stored.findTestedColumn(connection, change) != null) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Names a stored column for which a condition of the statement could have another result; empty if there is none. */
-    String findTestedColumn(Connection connection, SqlTemplate change) throws SQLException {
+    /** Returns a stored column for which a condition of the statement could have another result; null if there is none. */
+    @Nullable Column findTestedColumn(Connection connection, SqlTemplate change) throws SQLException {
         if (columns.isEmpty()) {
-            return "";
+            return null;
         }
         Set<String> words = new SqlCode(change).words();
         List<ClockReading> readings = FixedTime.keepConfirmed(connection, FixedTime.findReadings(change, true));
@@ -58,11 +71,11 @@ final class StoredTimes {
                 if (words.contains(column.table())
                         && comparison.words().contains(column.name())
                         && comparison.dependsOnTimeOfStoring(column.offset())) {
-                    return column.table() + "." + column.name();
+                    return column;
                 }
             }
         }
-        return "";
+        return null;
     }
 
     /** Adds the columns in which a statement stores the time, also by a default or by {@code ON UPDATE}. */
@@ -82,6 +95,71 @@ final class StoredTimes {
                 }
             }
         }
+    }
+
+    /** Adds each column in which a job's triggers may store the time, also by a default or by {@code ON UPDATE}. */
+    void addIndirect(Catalog catalog, SqlTokenizer syntax, List<Write> writes, List<TriggerClock> triggers)
+            throws SQLException {
+        for (Write write : writes) {
+            TableId table = write.table();
+            if (table == null || write.cause().origin() != Write.Origin.TRIGGER) {
+                continue;
+            }
+            for (ColumnDefinition column : catalog.columns(table)) {
+                SqlCode value = SqlCode.ofSource(syntax, column.defaultValue());
+                List<Offset> offsets = write.event() == TriggerEvent.INSERT && value != null
+                        ? findOffsets(value)
+                        : write.event() == TriggerEvent.UPDATE && column.isSetOnUpdate()
+                                ? List.of(Offset.NONE)
+                                : List.of();
+                addOfTrigger(
+                        write.cause().name(), TriggerClock.findName(syntax, table), List.of(column.name()), offsets);
+            }
+        }
+        for (TriggerClock clock : triggers) {
+            addOfTrigger(catalog, syntax, clock);
+        }
+    }
+
+    /** A time can reach a column through a variable or a function, so each column that the trigger writes counts. */
+    private void addOfTrigger(Catalog catalog, SqlTokenizer syntax, TriggerClock clock) throws SQLException {
+        String trigger = clock.trigger().name();
+        List<Offset> offsets = clock.bodies().stream()
+                .flatMap(body -> findOffsets(body).stream())
+                .toList();
+        addOfTrigger(trigger, TriggerClock.findName(syntax, clock.table()), clock.findAssignedColumns(), offsets);
+        for (SqlCode body : clock.bodies()) {
+            for (SqlCode.Change change : body.changes()) {
+                if (change.event() == TriggerEvent.DELETE) {
+                    continue;
+                }
+                Set<String> assigned = change.columns();
+                for (TableId table : ExpressionEffects.findTables(
+                        catalog, Set.of(change.table()), body, clock.trigger().schema())) {
+                    Collection<String> names = assigned != null
+                            ? assigned
+                            : catalog.columns(table).stream()
+                                    .map(ColumnDefinition::name)
+                                    .toList();
+                    addOfTrigger(trigger, change.table().name(), names, offsets);
+                }
+            }
+        }
+    }
+
+    private void addOfTrigger(String trigger, String table, Collection<String> names, List<Offset> offsets) {
+        for (String name : names) {
+            offsets.forEach(offset -> columns.add(new Column(table, Names.normalize(name), offset, trigger)));
+        }
+    }
+
+    /** Only the sign after each reading is known, as in {@code now() + …}. */
+    private static List<Offset> findOffsets(SqlCode code) {
+        int tokens = code.sql().tokens.size();
+        return ClockReading.findIn(code.sql()).stream()
+                .map(ClockReading::span)
+                .map(time -> Offset.of(new Span(code.sql(), time.start(), Math.min(time.end() + 1, tokens))))
+                .toList();
     }
 
     private void addAssignments(TableSource.Table table, SqlStatement statement, List<ClockReading> readings) {
@@ -148,6 +226,6 @@ final class StoredTimes {
     }
 
     private void addColumn(TableSource.Table table, String column, Offset offset) {
-        columns.add(new Column(Names.normalize(table.name().last()), Names.normalize(column), offset));
+        columns.add(new Column(Names.normalize(table.name().last()), Names.normalize(column), offset, ""));
     }
 }

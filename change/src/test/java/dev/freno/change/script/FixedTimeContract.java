@@ -50,6 +50,14 @@ abstract class FixedTimeContract {
     /** Creates the function {@code cutoff()}, which returns the current time. */
     abstract String createFunction();
 
+    /**
+     * Creates a row trigger with the same name as its table.
+     *
+     * @param event such as {@code BEFORE UPDATE}
+     * @param body statements in MySQL's syntax
+     */
+    abstract void createTrigger(String table, String event, String body) throws SQLException;
+
     @BeforeEach
     void fillTables() throws SQLException {
         connection = connect();
@@ -287,5 +295,78 @@ abstract class FixedTimeContract {
     void scriptWhoseResultDoesNotDependOnAnotherClockIsAccepted(String script) throws SQLException {
         new Command(script, ResumeMode.AUTOMATIC).finish();
         assertThat(countRows("orders")).isEqualTo(10);
+    }
+
+    /** Creates a copy of {@code orders} that no other test uses, and returns its name. */
+    String copyOrders() throws SQLException {
+        String table = "copy_" + tests;
+        execute(
+                "CREATE TABLE %1$s (id INT PRIMARY KEY, created %2$s, seen %2$s, note VARCHAR(40))"
+                        .formatted(table, timeType()),
+                "INSERT INTO " + table + " SELECT * FROM orders");
+        return table;
+    }
+
+    void assertRefused(String script, String... causes) {
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(() -> new Command(script, ResumeMode.AUTOMATIC))
+                .withMessageContainingAll(causes);
+    }
+
+    /** Regression: the delete kept the rows in which the trigger had stored a later time than the script's. */
+    @Test
+    void timeThatATriggerStoresInItsRowMayOnlyBeComparedWithAnEarlierTime() throws SQLException {
+        String table = copyOrders();
+        createTrigger(table, "BEFORE UPDATE", "SET NEW.seen = " + NOW + ";");
+        String script = "UPDATE %1$s SET note = 'x' WHERE id > 10 AND created > NOW(); DELETE FROM %1$s WHERE %2$s";
+
+        assertRefused(script.formatted(table, "seen <= NOW()"), table + ".seen", "trigger");
+        new Command(
+                        script.formatted(table, "seen < NOW() - INTERVAL '1' DAY OR created <= NOW()"),
+                        ResumeMode.AUTOMATIC)
+                .finish();
+        assertThat(countRows(table)).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"(id) VALUES (OLD.id)", "VALUES (OLD.id, NOW())"})
+    void timeThatATriggerStoresInALogMayOnlyBeComparedWithAnEarlierTime(String values) throws SQLException {
+        String table = copyOrders();
+        createTrigger(table, "AFTER DELETE", "INSERT INTO old_orders " + values + ";");
+        String script = "DELETE FROM " + table + " WHERE created < NOW(); DELETE FROM old_orders WHERE moved <= NOW()";
+
+        assertRefused(script, "old_orders.moved");
+        new Command(script + " - INTERVAL '1' DAY", ResumeMode.AUTOMATIC).finish();
+        assertThat(countRows("old_orders")).isEqualTo(10);
+    }
+
+    @Test
+    void statementsOfOneChunkSeeTheTimeThatATriggerHasStored() throws SQLException {
+        String table = copyOrders();
+        createTrigger(table, "BEFORE UPDATE", "SET NEW.seen = " + NOW + ";");
+        String script =
+                "UPDATE %1$s SET note = 'x' WHERE id <= 5 AND {chunk}; DELETE FROM %1$s WHERE seen <= %2$s AND {chunk}";
+        new Command(script.formatted(table, NOW), ResumeMode.AUTOMATIC).finish();
+        assertThat(countRows(table)).isEqualTo(15);
+    }
+
+    /** Regression: the trigger deleted the items of orders that were too new for the script's other statement. */
+    @Test
+    void triggerThatSelectsRowsByTheClockIsRefusedIfAnotherJobUsesItsTables() throws SQLException {
+        String table = copyOrders();
+        createTrigger(
+                table, "AFTER UPDATE", "IF NEW.created < NOW() THEN DELETE FROM items WHERE id = NEW.id; END IF;");
+        String update = "UPDATE " + table + " SET note = 'x' WHERE id > 0; ";
+        String script = update + "DELETE FROM orders WHERE created < NOW() AND id NOT IN (SELECT id FROM items)";
+
+        assertRefused(script, "the trigger " + table, "--allow-triggers");
+        Script allowed = Script.validate(
+                new ChangeTask.Statements(null, List.of(script)),
+                new JobFlags(false, true),
+                this::connect,
+                Script.Listener.NONE);
+        assertThat(allowed.jobs()).hasSize(2);
+        new Command(update + "DELETE FROM orders WHERE created < NOW()", ResumeMode.AUTOMATIC).finish();
+        assertThat(List.of(countRows("orders"), countRows("items"))).containsOnly(10L);
     }
 }

@@ -55,6 +55,11 @@ class FixedTimeIT extends FixedTimeContract {
         return "CREATE FUNCTION cutoff() RETURNS DATETIME(6) NO SQL RETURN NOW(6)";
     }
 
+    @Override
+    void createTrigger(String table, String event, String body) throws SQLException {
+        execute("CREATE TRIGGER %1$s %2$s ON %1$s FOR EACH ROW BEGIN %3$s END".formatted(table, event, body));
+    }
+
     private String describeValue(String expression) throws SQLException {
         String query = "SELECT %1$s, CONCAT(%1$s, ' ', %1$s + 0)".formatted(expression);
         try (Statement statement = connection.createStatement();

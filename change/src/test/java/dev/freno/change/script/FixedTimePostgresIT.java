@@ -48,6 +48,14 @@ class FixedTimePostgresIT extends FixedTimeContract {
         return "CREATE FUNCTION cutoff() RETURNS timestamptz STABLE LANGUAGE sql AS 'SELECT now()'";
     }
 
+    @Override
+    void createTrigger(String table, String event, String body) throws SQLException {
+        execute(
+                "CREATE FUNCTION %s() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN %s RETURN COALESCE(NEW, OLD); END $$"
+                        .formatted(table, body.replace("SET NEW.", "NEW.")),
+                "CREATE TRIGGER %1$s %2$s ON %1$s FOR EACH ROW EXECUTE FUNCTION %1$s()".formatted(table, event));
+    }
+
     private Connection connectInOtherZone() throws SQLException {
         Connection other = connect();
         Sql.execute(other, SET_ZONE);
@@ -126,5 +134,64 @@ class FixedTimePostgresIT extends FixedTimeContract {
         execute("SET search_path = other");
         command.finish();
         assertThat(countRows("public.freno_jobs")).isEqualTo(rows - 1);
+    }
+
+    /** Regression: the trigger let an order go whose items the first statement had kept. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "IF OLD.created > now() THEN RETURN NULL; END IF;",
+                "DECLARE c timestamptz := now() - interval '1 day'; BEGIN IF OLD.created > c THEN RETURN NULL; END IF; END;",
+                "IF OLD.created > cutoff() THEN RETURN NULL; END IF;",
+            })
+    void triggerThatKeepsRowsByTheClockIsRefused(String body) throws SQLException {
+        String table = copyOrders();
+        createTrigger(table, "BEFORE DELETE", body);
+        String delete = "; DELETE FROM " + table + " WHERE id > 0";
+
+        assertRefused("DELETE FROM orders WHERE created < now()" + delete, "the trigger " + table);
+        new Command("DELETE FROM orders WHERE id <= 10" + delete, ResumeMode.AUTOMATIC).finish();
+        assertThat(countRows(table)).isEqualTo(10);
+    }
+
+    @Test
+    void clockInTheWhenClauseOfATriggerIsRefused() throws SQLException {
+        String table = copyOrders();
+        execute(
+                "CREATE FUNCTION keep_row() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'",
+                "CREATE TRIGGER keep BEFORE DELETE ON " + table
+                        + " FOR EACH ROW WHEN (OLD.created > now()) EXECUTE FUNCTION keep_row()");
+
+        assertRefused(
+                "DELETE FROM orders WHERE created < now(); DELETE FROM " + table + " WHERE id > 0", "the trigger keep");
+    }
+
+    @Test
+    void triggerThatOnlyRejectsNewRowsIsAccepted() throws SQLException {
+        String table = copyOrders();
+        createTrigger(table, "BEFORE DELETE", "IF OLD.created > now() THEN RAISE EXCEPTION 'too new'; END IF;");
+        new Command(
+                        "DELETE FROM orders WHERE created < now(); DELETE FROM " + table + " WHERE created < now()",
+                        ResumeMode.AUTOMATIC)
+                .finish();
+        assertThat(countRows(table)).isEqualTo(10);
+    }
+
+    /** Regression: the policy showed further orders to the second statement, whose items the first had kept. */
+    @ParameterizedTest
+    @ValueSource(strings = {"created < now()", "created < cutoff()"})
+    void policyThatReadsTheClockIsRefusedForTheRolesThatItRestricts(String condition) throws SQLException {
+        String table = copyOrders();
+        execute(
+                "CREATE ROLE " + table,
+                "GRANT ALL ON items, %1$s TO %1$s".formatted(table),
+                "ALTER TABLE " + table + " ENABLE ROW LEVEL SECURITY",
+                "CREATE POLICY old ON " + table + " USING (" + condition + ")");
+        String script =
+                "DELETE FROM items WHERE id IN (SELECT id FROM %1$s); DELETE FROM %1$s WHERE id > 0".formatted(table);
+
+        assertRefused("SET ROLE " + table + "; " + script, "reads the clock");
+        new Command(script, ResumeMode.AUTOMATIC).finish();
+        assertThat(countRows(table)).isZero();
     }
 }

@@ -264,9 +264,16 @@ final class ScriptPlanner {
             return false;
         }
         RepeatSafety safety = plan.repeatSafety();
-        return (task.changes().size() > 1 || !safety.guardCondition().isEmpty() || safety.doneMark() != null)
+        boolean hasSeveralStatements = task.changes().size() > 1;
+        return (hasSeveralStatements || !safety.guardCondition().isEmpty())
                 && StoredTimes.areTestedWithin(
-                        connection(), task.changes(), plan.effects().writes());
+                        connection(), task.changes(), plan.effects().writes())
+                && (hasSeveralStatements
+                        || !JobsTable.findAccessProblem(
+                                        connection(),
+                                        Dialect.of(connection()),
+                                        plan.key().table())
+                                .isEmpty());
     }
 
     private boolean hasOtherJobs(int statementsOfJob) {

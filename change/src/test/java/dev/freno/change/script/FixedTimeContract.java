@@ -258,6 +258,18 @@ abstract class FixedTimeContract {
                 .containsOnly(10L);
     }
 
+    /** Regression: this job used the time of each chunk, and so skipped the rows that had expired since its start. */
+    @Test
+    void updateOfTheTestedColumnChangesTheRowsThatMatchedAtItsStart() throws SQLException {
+        Command command = new Command(
+                "UPDATE orders SET note = CONCAT(COALESCE(note, ''), 'revoked'), created = %1$s WHERE created > %1$s"
+                        .formatted(NOW),
+                ResumeMode.RESTART);
+        letOneOrderGrowOld();
+        command.finish();
+        assertThat(countRows("orders WHERE note = 'revoked'")).isEqualTo(10);
+    }
+
     @Test
     void statementsOfOneChunkSeeTheTimeThatTheyHaveStored() throws SQLException {
         String script = "UPDATE orders SET seen = %1$s WHERE id <= 5 AND {chunk};"

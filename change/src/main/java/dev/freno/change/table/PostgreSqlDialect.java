@@ -245,14 +245,22 @@ public final class PostgreSqlDialect implements Dialect {
         return "CAST(extract(epoch FROM clock_timestamp()) * 1000000 AS bigint)";
     }
 
-    /** Returns the primary's timeline ID, because each failover starts a new timeline. */
+    /**
+     * Returns the primary's timeline ID, because each failover starts a new timeline. Aurora has no WAL functions, and an
+     * administrator can revoke them. There, the server's start time identifies it, so a restart counts as a failover.
+     */
     @Override
     public String serverIdentity(Connection connection) {
-        try {
-            return Sql.queryString(connection, "SELECT substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)");
-        } catch (SQLException unknown) {
-            return ""; // The WAL functions are not available everywhere, for example not on Aurora.
+        for (String identity : List.of(
+                "substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)",
+                "extract(epoch FROM pg_postmaster_start_time())")) {
+            try {
+                return Sql.queryString(connection, "SELECT " + identity);
+            } catch (SQLException unavailable) {
+                // The next function may be available.
+            }
         }
+        return "";
     }
 
     @Override

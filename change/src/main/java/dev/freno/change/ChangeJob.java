@@ -19,6 +19,7 @@ import dev.freno.change.plan.JobKind;
 import dev.freno.change.run.CheckpointSetup;
 import dev.freno.change.run.ChunkExecutor;
 import dev.freno.change.run.ChunkExecutor.FailedChunk;
+import dev.freno.change.run.EarlierJobs;
 import dev.freno.change.run.FailureReaction;
 import dev.freno.change.run.FinishedJob;
 import dev.freno.change.run.JobContext;
@@ -414,6 +415,11 @@ public final class ChangeJob implements AutoCloseable {
     /** Sets the finished jobs of the same command. The caller adds this job to the list when it has finished, too. */
     void setEarlierJobs(List<FinishedJob> jobs, boolean haveChangedRowsInThisRun) {
         context.earlierJobs().follow(jobs, haveChangedRowsInThisRun);
+    }
+
+    /** Sets a check for the job's start and for each failed step, such as one that has met the checkpoint of another run. */
+    public void requireBeforeContinuing(EarlierJobs.Precondition precondition) {
+        context.earlierJobs().require(precondition);
     }
 
     public ResumeState resumeState() {

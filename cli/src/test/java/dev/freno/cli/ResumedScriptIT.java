@@ -339,4 +339,23 @@ class ResumedScriptIT {
         assertThat(List.of(first, second.get())).allMatch(output -> output.contains(FINISHED));
         assertThat(count("orders WHERE n = 1")).isEqualTo(100);
     }
+
+    /** Regression: the first run continued the restarted jobs with its old time, and the second ended with status 0. */
+    @Test
+    void restartOfAScriptWithATimeIsRefusedOnlyWhileAnotherRunIsAtWork() {
+        String script = PURGE.replace("old = 1", "old = 1 AND now() > '2020-01-01'");
+        AtomicReference<String> second = new AtomicReference<>();
+
+        run("", AUTOMATIC, script, run -> {
+            if (count("items") <= 80 && second.get() == null) {
+                second.set(run(RESTART, script));
+                run.stop();
+            }
+        });
+
+        assertThat(second.get()).contains("another run of this script is at work");
+        assertThat(count("orders")).isEqualTo(100);
+        assertThat(run(RESTART, script)).contains(FINISHED);
+        assertThat(count("orders") + count("items")).isEqualTo(20);
+    }
 }

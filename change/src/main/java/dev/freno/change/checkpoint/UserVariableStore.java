@@ -116,6 +116,23 @@ public final class UserVariableStore {
         }
     }
 
+    /** Empties the saved values of a job, unless a concurrent run has replaced them. */
+    public static void discardIfUnchanged(Connection connection, String job, List<String> values) throws SQLException {
+        List<Map<String, String>> rows = findRows(connection, job);
+        if (rows.isEmpty()
+                || !rows.get(0).getOrDefault("done_to", "").lines().toList().equals(values)) {
+            return;
+        }
+        // After a failover, the job has a row from each server.
+        for (Map<String, String> row : rows) {
+            Sql.execute(
+                    connection,
+                    "UPDATE freno_jobs SET done_to = NULL WHERE name = ? AND done_to = ?",
+                    row.getOrDefault("name", ""),
+                    row.getOrDefault("done_to", ""));
+        }
+    }
+
     private static void empty(Connection connection, String name) throws SQLException {
         Sql.execute(connection, "UPDATE freno_jobs SET done_to = NULL WHERE name = ?", name);
     }

@@ -6,6 +6,13 @@ import java.util.List;
 
 /** The finished jobs of the same command, whose results a later job relies on. Not thread-safe. */
 public final class EarlierJobs {
+    /** A further fact of the command that a job relies on. */
+    public interface Precondition {
+        /** Throws an exception if the job must not continue. */
+        void confirm(TransactionRunner transactions) throws SQLException;
+    }
+
+    private Precondition precondition = transactions -> {};
     private List<FinishedJob> jobs = List.of();
     private boolean haveChangedRows;
 
@@ -13,6 +20,11 @@ public final class EarlierJobs {
     public void follow(List<FinishedJob> finishedJobs, boolean haveChangedRowsInThisRun) {
         jobs = finishedJobs;
         haveChangedRows = haveChangedRowsInThisRun;
+    }
+
+    /** Sets what {@link #confirm} checks besides the earlier jobs. */
+    public void require(Precondition other) {
+        precondition = other;
     }
 
     boolean haveChangedRows() {
@@ -32,5 +44,6 @@ public final class EarlierJobs {
         for (FinishedJob job : jobs.subList(first, jobs.size())) {
             job.confirm(transactions);
         }
+        precondition.confirm(transactions);
     }
 }

@@ -3,6 +3,8 @@ package dev.freno.change.script;
 import dev.freno.change.checkpoint.UserVariableStore;
 import dev.freno.change.session.JobConnectionFactory;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
+import dev.freno.change.session.TransactionRunner;
+import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.syntax.TableSource;
 import dev.freno.change.table.Dialect;
 import dev.freno.change.task.ParsedJob;
@@ -10,6 +12,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,38 +51,66 @@ final class SavedValues {
 
     /**
      * Saves the time, unless a concurrent run has saved its own. Two runs that share the chunks of a script must use one time.
+     * The row's second value is the moment of saving, because a run can save its time long after it has read the clock.
      *
-     * @param keepsFromMicros the earliest saved time that counts as that of a concurrent run
-     * @return false if that run's time stays
+     * @param commandStartNanos a time that was saved since then is that of a concurrent run
+     * @return the time to use
      */
-    boolean writeTime(
+    FixedTime writeTime(
             String firstJob,
             ParsedJob task,
             FixedTime value,
-            long keepsFromMicros,
+            long commandStartNanos,
             SessionSettings settings,
             JobConnectionFactory sessions)
             throws SQLException {
         if (!isWritable) {
-            return true;
+            return value;
         }
         String name = firstJob + TIME_SUFFIX;
         try (Connection connection = open(settings.applyTo(sessions))) {
-            List<String> values = List.of(String.valueOf(value.micros()));
+            // Measured before the query, so that latency cannot make a stopped run look like a concurrent one.
+            long commandAgeMicros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - commandStartNanos);
+            long nowMicros = Dialect.of(connection).readNowMicros(connection);
+            List<String> values = List.of(String.valueOf(value.micros()), String.valueOf(nowMicros));
             String table = findTable(connection, task);
             List<String> stored = UserVariableStore.write(connection, name, table, values, false, notices);
+            if (stored != null
+                    && !stored.get(0).equals(values.get(0))
+                    && !wasSavedSince(stored, nowMicros - commandAgeMicros)) {
+                UserVariableStore.discardIfUnchanged(connection, name, stored);
+                stored = UserVariableStore.write(connection, name, table, values, false, notices);
+            }
             if (stored == null) {
-                return true;
+                return value;
             }
             time = new TimeRow(name, settings, sessions);
-            if (stored.equals(values)) {
-                return true;
-            }
-            if (stored.get(0).matches("\\d{1,17}") && Long.parseLong(stored.get(0)) >= keepsFromMicros) {
-                return false;
-            }
-            UserVariableStore.write(connection, name, table, values, true, notices);
-            return true;
+            return FixedTime.parse(stored.get(0));
+        }
+    }
+
+    private static boolean wasSavedSince(List<String> stored, long micros) {
+        return stored.size() == 2
+                && stored.stream().allMatch(number -> number.matches("\\d{1,17}"))
+                && Long.parseLong(stored.get(1)) >= micros;
+    }
+
+    /**
+     * Stops a run whose time a later run has replaced, as it does if this run was suspended or cut off and looked stopped.
+     *
+     * @param settings the settings of the job that owns the transactions
+     */
+    void requireTime(FixedTime own, SessionSettings settings, TransactionRunner transactions) throws SQLException {
+        TimeRow row = time;
+        if (row == null || !settings.findsSameTablesAs(row.settings())) {
+            return;
+        }
+        List<String> stored = transactions.runReadOnly(
+                TransactionPurpose.CHANGE, connection -> UserVariableStore.read(connection, row.name()));
+        if (stored != null && !stored.get(0).equals(String.valueOf(own.micros()))) {
+            throw new JobStoppedException(
+                    "another run has started this script again with its own time, so this run stops. If that run does"
+                            + " not finish, run the same command again");
         }
     }
 
@@ -96,13 +127,22 @@ final class SavedValues {
      * Saves the variables of a job, and returns the values to use.
      *
      * @param replaces false to use the values that a concurrent run of the same script may have saved
+     * @param ofStoppedRun values that are replaced in any case; null if there are none
      */
-    List<String> writeVariables(String job, List<String> values, boolean replaces, JobConnectionFactory withSettings)
+    List<String> writeVariables(
+            String job,
+            List<String> values,
+            boolean replaces,
+            @Nullable List<String> ofStoppedRun,
+            JobConnectionFactory withSettings)
             throws SQLException {
         if (!isWritable) {
             return values;
         }
         try (Connection connection = open(withSettings)) {
+            if (ofStoppedRun != null) {
+                UserVariableStore.discardIfUnchanged(connection, job, ofStoppedRun);
+            }
             List<String> stored = UserVariableStore.write(connection, job, "", values, replaces, notices);
             String database = connection.getCatalog();
             if (database != null) {

@@ -1,5 +1,6 @@
 package dev.freno.change.script;
 
+import dev.freno.change.ChangeJob;
 import dev.freno.change.checkpoint.UserVariableStore;
 import dev.freno.change.script.Script.Job;
 import dev.freno.change.session.JobConnectionFactory;
@@ -10,10 +11,11 @@ import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.task.ResumeMode;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +41,14 @@ public final class ScriptRun {
     private @Nullable Job currentJob;
     private int startedJobs;
 
-    /** Becomes {@code RESUME} if a run that was started at the same time has saved its values first. */
-    private ResumeMode mode;
+    private final ResumeMode mode;
+    private long commandStartNanos = System.nanoTime();
 
-    private Duration commandAge = Duration.ZERO;
+    /** Whether the run uses the time that a concurrent run has saved first. */
+    private boolean hasAdoptedTime;
+
+    /** The variables that {@link #checkSavedVariables} has found, by the index of their job. */
+    private final Map<Integer, List<String>> examinedVariables = new HashMap<>();
 
     /** The names of all jobs of the script, if {@link #checkSavedVariables} was called. */
     private List<String> jobNames = List.of();
@@ -103,6 +109,9 @@ public final class ScriptRun {
             List<SqlTemplate> statements = settingsOf(i);
             boolean hasVariables = SessionSettings.assignsVariables(statements);
             List<String> earlier = hasVariables ? readVariables(before, i, names.get(i), sessions) : null;
+            if (earlier != null) {
+                examinedVariables.put(i, earlier);
+            }
             if (hasVariables && earlier == null) {
                 return; // No earlier run has reached this job.
             }
@@ -158,9 +167,11 @@ public final class ScriptRun {
                 : null;
         List<SqlTemplate> statements = settingsOf(startedJobs);
         SessionSettings.EvaluationResult evaluated = settings.evaluateSetStatements(
-                sessions, statements, earlier == null && startedJobs == 0 ? script.firstValues() : earlier);
+                sessions,
+                statements,
+                earlier == null && startedJobs == 0 && !hasAdoptedTime ? script.firstValues() : earlier);
         SessionSettings next = evaluated.settings();
-        boolean savesTime = startedJobs == 0 && time != null && script.jobs().size() > 1;
+        boolean savesTime = startedJobs == 0 && savesTime();
         if (name != null && savesTime && mode == ResumeMode.RESUME) {
             restoreTime(name, next.applyTo(sessions));
         }
@@ -170,16 +181,19 @@ public final class ScriptRun {
             discardLaterVariables(next, sessions);
         }
         if (name != null && savesTime && time != null) {
-            long keepsFromMicros =
-                    mode == ResumeMode.AUTOMATIC ? time.micros() - commandAge.toNanos() / 1_000 : Long.MAX_VALUE;
-            if (!saved.writeTime(name, job.task(), time, keepsFromMicros, next, sessions)) {
-                mode = ResumeMode.RESUME;
+            FixedTime shared = saved.writeTime(name, job.task(), time, commandStartNanos, next, sessions);
+            if (!shared.equals(time)) {
+                time = shared;
+                hasAdoptedTime = true;
                 return beginNextJob(name, sessions);
             }
         }
         if (name != null && hasVariables) {
-            List<String> values =
-                    saved.writeVariables(name, evaluated.values(), mode != ResumeMode.RESUME, next.applyTo(sessions));
+            // Of two runs that start at once, the first one that arrives here replaces the values of a stopped run.
+            boolean replaces = mode == ResumeMode.RESTART
+                    || (mode == ResumeMode.AUTOMATIC && !hasAdoptedTime && !examinedVariables.containsKey(startedJobs));
+            List<String> values = saved.writeVariables(
+                    name, evaluated.values(), replaces, examinedVariables.get(startedJobs), next.applyTo(sessions));
             if (!values.equals(evaluated.values())) {
                 next = settings.evaluateSetStatements(sessions, statements, values)
                         .settings();
@@ -194,9 +208,23 @@ public final class ScriptRun {
         return settings.applyTo(sessions);
     }
 
-    /** Sets how long before the script's time the command was started. A time that was saved since then is that of a concurrent run. */
-    public void setCommandAge(Duration age) {
-        commandAge = age;
+    /** Sets the command's start by {@link System#nanoTime}. A time that was saved since then is that of a concurrent run. */
+    public void setCommandStart(long nanos) {
+        commandStartNanos = nanos;
+    }
+
+    /** Returns whether all runs that share the work of this script must use one saved time. */
+    public boolean savesTime() {
+        return time != null && script.jobs().size() > 1;
+    }
+
+    /** Has the {@link #currentJob} stop if another run replaces the script's time. */
+    public void guardTime(ChangeJob job) {
+        FixedTime own = time;
+        SessionSettings ofJob = settings;
+        if (own != null) {
+            job.requireBeforeContinuing(transactions -> saved.requireTime(own, ofJob, transactions));
+        }
     }
 
     /** Returns the job that has begun last, with the run's time in its conditions. */

@@ -2,6 +2,7 @@ package dev.freno.change.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.freno.change.ChangeJob;
 import dev.freno.change.run.JobOptions;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the statements of a script agree about the time. Rows grow old by getting the current time. */
@@ -148,6 +150,7 @@ abstract class FixedTimeContract {
             JobConnectionFactory sessions = beginJob();
             Script.Job next = run.currentJob();
             try (ChangeJob job = new ChangeJob(next.task(), next.plan(), options, sessions, notice -> {})) {
+                run.guardTime(job);
                 while (true) {
                     StepResult step = job.runNextStep();
                     if (step instanceof StepResult.Failed failed) {
@@ -218,6 +221,30 @@ abstract class FixedTimeContract {
         String first = new Command(script, ResumeMode.AUTOMATIC).describeJob();
 
         assertThat(second.describeJob()).isEqualTo(first);
+    }
+
+    /** Regression: with these options, the second run replaced the time of the first, and both shared the chunks. */
+    @ParameterizedTest
+    @EnumSource(ResumeMode.class)
+    void runUsesATimeThatWasSavedAfterItsStartHoweverOldThatTimeIs(ResumeMode mode) throws SQLException {
+        String script = PURGE.formatted("created < " + NOW);
+        Command first = new Command(script, mode);
+        Command second = new Command(script, mode);
+
+        assertThat(first.describeJob()).isEqualTo(second.describeJob());
+    }
+
+    /** Regression: a suspended run woke up, and changed the chunks of a later run with its own time. */
+    @Test
+    void runStopsIfALaterRunHasReplacedItsTime() throws SQLException {
+        String script = PURGE.formatted("created < " + NOW);
+        Command suspended = new Command(script, ResumeMode.AUTOMATIC).runJob();
+        letOneOrderGrowOld();
+        Command later = new Command(script, ResumeMode.RESTART).runJob();
+
+        assertThatIllegalStateException().isThrownBy(suspended::finish).withMessageContaining("another run");
+        later.finish();
+        assertThat(List.of(countRows("orders"), countRows("items"))).containsOnly(9L);
     }
 
     @Test

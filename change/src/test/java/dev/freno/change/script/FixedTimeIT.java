@@ -129,6 +129,19 @@ class FixedTimeIT extends FixedTimeContract {
         }
     }
 
+    /** Regression: the second run had its own cutoff, or that of the stopped run. */
+    @Test
+    void runsThatStartAtOnceAfterAStopHaveTheSameFreshVariables() throws SQLException {
+        String script = "SET @cutoff = NOW(6); DELETE FROM items WHERE id = 1 AND @cutoff IS NOT NULL;"
+                + " SET @later = NOW(6); DELETE FROM orders WHERE created < @later";
+        String stopped = new Command(script, ResumeMode.AUTOMATIC).runJob().describeJob();
+        Command second = new Command(script, ResumeMode.AUTOMATIC);
+        Command first = new Command(script, ResumeMode.AUTOMATIC);
+
+        assertThat(first.describeJob()).isEqualTo(second.describeJob());
+        assertThat(second.describeJob()).isEqualTo(first.describeJob()).isNotEqualTo(stopped);
+    }
+
     /** Regression: a stopped script silently kept a value that its tables no longer gave. */
     @Test
     void changedVariableFromATableNeedsADecisionBeforeTheFirstJob() throws SQLException {

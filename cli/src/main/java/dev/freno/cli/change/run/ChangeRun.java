@@ -488,7 +488,6 @@ public final class ChangeRun {
             }
             throw failed;
         }
-        Duration commandAge = Duration.ofNanos(System.nanoTime() - commandStartNanos);
         status.onScriptChecked(list);
         JobLeftovers leftovers = new JobLeftovers(list, run);
         StepReporter reporter = new StepReporter(list, run, leftovers, status, servers, afterChunk);
@@ -496,10 +495,11 @@ public final class ChangeRun {
         try (ChangeRunner runner = new ChangeRunner(list.asRunnerJobs(examination, schema, this::newJob), reporter);
                 status) {
             try (reporter) {
+                list.requireNoOtherRunForRestart(otherRun);
                 if (list.mayNeedAnswer() && otherRun.awaitSignOfLife()) {
                     list.joinOtherRun();
                 }
-                list.examine(examination, schema, commandAge, this::newJobForExamination);
+                list.examine(examination, schema, commandStartNanos, this::newJobForExamination);
                 runner.runToEnd();
             } catch (InterruptedException stopped) {
                 reportLockedRows(runner);

@@ -11,6 +11,7 @@ import dev.freno.change.script.ScriptRun;
 import dev.freno.change.script.SideStatement;
 import dev.freno.change.session.GaveWayException;
 import dev.freno.change.session.JobConnectionFactory;
+import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.task.ParsedJob;
@@ -287,9 +288,12 @@ final class JobList {
      * @throws dev.freno.change.sql.ResumeQuestion if the user must choose between {@code --resume} and {@code --restart}
      */
     void examine(
-            ScriptExamination examination, String schema, Duration commandAge, Function<PreparedJob, ChangeJob> newJob)
+            ScriptExamination examination,
+            String schema,
+            long commandStartNanos,
+            Function<PreparedJob, ChangeJob> newJob)
             throws SQLException, InterruptedException {
-        scriptRun.setCommandAge(commandAge);
+        scriptRun.setCommandStart(commandStartNanos);
         checkSavedVariables(schema);
         ScriptRun preview = scriptRun.newPreview();
         examination.run(script, resumeMode, job -> {
@@ -307,6 +311,17 @@ final class JobList {
     boolean mayNeedAnswer() {
         return resumeMode == ResumeMode.AUTOMATIC
                 && (script.jobs().size() > 1 || !script.jobs().getFirst().task().isSimpleDelete());
+    }
+
+    /**
+     * Refuses {@code --restart} beside a run that is at work, which would continue the new jobs with its old time.
+     */
+    void requireNoOtherRunForRestart(OtherRunDetector otherRun) throws SQLException, InterruptedException {
+        if (resumeMode == ResumeMode.RESTART && scriptRun.savesTime() && otherRun.awaitSignOfLife()) {
+            throw new JobStoppedException(
+                    "another run of this script is at work, and the two runs would not agree about the time. Nothing was"
+                            + " changed. Stop that run before --restart, or omit --restart to share its work");
+        }
     }
 
     /** Lets this run share the work of a run that is at work, with that run's time and variables. Call it before the first job. */
@@ -327,6 +342,7 @@ final class JobList {
             @Override
             public ChangeJob startNext() throws SQLException, InterruptedException {
                 ChangeJob job = newJob.apply(next(schema));
+                scriptRun.guardTime(job);
                 examination.prepare(startedJobs - 1, job);
                 return job;
             }

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the configuration of MySQL and MariaDB stores from {@code Stores.MySQL}. */
@@ -78,10 +77,10 @@ public final class MySqlStoreKind implements StoreKind {
     @Override
     public DatabaseSettings readSettings(ConfigSection store, Map<String, ConfigSection> metrics) {
         List<MetricQuery> queries = new ArrayList<>();
-        Set<String> configured = store.namedSubsections("Metrics", store, null).keySet();
         metrics.forEach((name, metric) -> {
             MetricQuery query = readMetricQuery(metric, metric == store ? null : name);
-            boolean isAdded = metric != store && !configured.contains(name);
+            boolean isAdded = metric != store
+                    && !store.namedSubsections("Metrics", store, null).containsKey(name);
             queries.add(
                     isAdded && query == MetricQuery.BuiltInQuery.USUAL_LAG
                             ? MetricQuery.BuiltInQuery.ADDED_LAG

@@ -47,6 +47,7 @@ class ResumedScriptIT {
 
     private TwinDatabases databases;
     private Duration runTime;
+    private String urlOptions;
 
     @BeforeAll
     void startServer() throws SQLException {
@@ -61,6 +62,7 @@ class ResumedScriptIT {
     @BeforeEach
     void createTables() throws SQLException {
         runTime = null;
+        urlOptions = "";
         databases.resetBothDatabases(List.of(
                 "CREATE TABLE orders (id int PRIMARY KEY, old int, n int)",
                 "CREATE TABLE items (id int PRIMARY KEY, order_id int)",
@@ -104,7 +106,7 @@ class ResumedScriptIT {
                 new Terminal(new PrintStream(log, true, StandardCharsets.UTF_8), false, false, Optional::empty);
         ChangeRun run = new ChangeRun(
                 settings,
-                DatabaseUrl.parse(databases.url()),
+                DatabaseUrl.parse(databases.url() + urlOptions),
                 Duration.ZERO,
                 false,
                 ChangeRun.OutputSettings.toTerminal(terminal));
@@ -357,5 +359,24 @@ class ResumedScriptIT {
         assertThat(count("orders")).isEqualTo(100);
         assertThat(run(RESTART, script)).contains(FINISHED);
         assertThat(count("orders") + count("items")).isEqualTo(20);
+    }
+
+    private void copyOrdersToOtherSchema() throws SQLException {
+        execute("CREATE SCHEMA IF NOT EXISTS other; DROP TABLE IF EXISTS other.orders");
+        execute("CREATE TABLE other.orders (LIKE orders INCLUDING ALL); INSERT INTO other.orders TABLE orders");
+    }
+
+    /** Regression: a stopped increment held up the one of another schema, but not its own correction with a qualified name. */
+    @Test
+    void unfinishedIncrementHoldsUpOnlyThoseOfItsOwnTable() throws SQLException {
+        copyOrdersToOtherSchema();
+        String increment = "UPDATE orders SET n = n + 1 WHERE true";
+        runUntil(AUTOMATIC, increment, "orders WHERE n = 0", 90);
+
+        urlOptions = "?options=-csearch_path%3Dother,public";
+
+        assertThat(run(AUTOMATIC, increment)).contains(FINISHED);
+        assertThat(run(AUTOMATIC, "UPDATE public.orders SET n = n + 2 WHERE true"))
+                .contains(ASKS);
     }
 }

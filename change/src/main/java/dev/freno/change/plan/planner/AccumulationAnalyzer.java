@@ -6,6 +6,7 @@ import dev.freno.change.plan.effects.ChunkedStatement;
 import dev.freno.change.plan.effects.JobEffects;
 import dev.freno.change.plan.effects.Names;
 import dev.freno.change.plan.effects.Scopes;
+import dev.freno.change.sql.Sql;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Expression.Call;
 import dev.freno.change.syntax.Name;
@@ -70,7 +71,7 @@ final class AccumulationAnalyzer {
         this.effects = effects;
     }
 
-    /** Returns descriptions such as {@code users.credits} and {@code copies from users}. Checkpoints store them. */
+    /** Returns descriptions such as {@code shop.users.credits} and {@code shop.copies from shop.users}. Checkpoints store them. */
     Set<String> findAccumulatingWrites() throws SQLException {
         Set<String> writes = new TreeSet<>();
         for (ChunkedStatement.Target target : statement.targets()) {
@@ -83,10 +84,22 @@ final class AccumulationAnalyzer {
                 addIncrements(writes, insert.target(), upsert.assignments());
             }
             if (target != null && !skipsDuplicates(insert, target) && !readsTable(insert, target)) {
-                writes.add(target.name() + " from " + effects.table().name());
+                writes.add(qualify(target) + " from " + qualify(effects.table()));
             }
         }
         return writes;
+    }
+
+    /** PostgreSQL omits a schema of the search path from a name, so the tables of all tenants' schemas would have one name. */
+    private String qualify(TableId table) throws SQLException {
+        if (!statement.scopes.sql.isPostgres()) {
+            return table.name();
+        }
+        return Sql.queryString(
+                planning.connection(),
+                "SELECT relnamespace::regnamespace || '.' || quote_ident(relname) FROM pg_catalog.pg_class"
+                        + " WHERE oid = to_regclass(?)",
+                table.name());
     }
 
     /** {@code INSERT IGNORE} does not if the target's only unique key is a generated number. */
@@ -120,7 +133,7 @@ final class AccumulationAnalyzer {
         for (Assignment assignment : assignments) {
             for (String column : statement.columnsOf(assignment)) {
                 if (!isIdempotent(assignment.value(), column, id, changed)) {
-                    writes.add(id.name() + "." + column);
+                    writes.add(qualify(id) + "." + column);
                 }
             }
         }

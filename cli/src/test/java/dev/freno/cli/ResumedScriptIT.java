@@ -4,6 +4,7 @@ import static dev.freno.change.task.ResumeMode.AUTOMATIC;
 import static dev.freno.change.task.ResumeMode.RESTART;
 import static dev.freno.change.task.ResumeMode.RESUME;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.freno.change.sql.Sql;
 import dev.freno.change.task.ChangeTask;
@@ -22,6 +23,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -32,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stops whole commands of {@code freno change} after a number of chunks, and runs them again. */
@@ -378,5 +383,52 @@ class ResumedScriptIT {
         assertThat(run(AUTOMATIC, increment)).contains(FINISHED);
         assertThat(run(AUTOMATIC, "UPDATE public.orders SET n = n + 2 WHERE true"))
                 .contains(ASKS);
+    }
+
+    /** Regression: a stopped job joined another tenant's run of the same statement, and resumed without its question. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            true                               | search_path%3Dpublic | search_path%3Dother,public | true
+            current_setting('app.tenant') > '' | app.tenant%3Da       | app.tenant%3Db             | true
+            current_setting('app.tenant') > '' | app.tenant%3Da       | app.tenant%3Da             | false
+            """)
+    void secondRunJoinsOnlyARunOfItsOwnTenant(String condition, String tenant, String tenantAtWork, boolean asks)
+            throws SQLException {
+        copyOrdersToOtherSchema();
+        String increment = "UPDATE orders SET n = n + 1 WHERE " + condition;
+        urlOptions = "?options=-c" + tenant;
+        runUntil(AUTOMATIC, increment, "orders WHERE n = 0", 90);
+        AtomicReference<String> second = new AtomicReference<>();
+
+        urlOptions = "?options=-c" + tenantAtWork;
+        run("", RESUME, increment, _ -> {
+            if (second.get() == null) {
+                urlOptions = "?options=-c" + tenant;
+                second.set(run(AUTOMATIC, increment));
+            }
+        });
+
+        assertThat(second.get()).contains(asks ? ASKS : FINISHED);
+    }
+
+    /** Regression: a second run took a run that was still checking its rows for one that had resumed, and skipped rows. */
+    @Test
+    void secondRunDoesNotJoinARunThatHasNotDecidedYet() throws SQLException {
+        String fill = "UPDATE orders SET n = 1 WHERE n = 0";
+        runUntil(AUTOMATIC, fill, "orders WHERE n = 0", 90);
+        execute("UPDATE orders SET n = 0");
+        String showCheckingRun = "UPDATE freno_jobs SET updated_at = now(), changed = changed + 1,"
+                + " done_to = 'format=1&state=RUNNING&checkpoint=' WHERE name LIKE 'freno job %'";
+        execute(showCheckingRun);
+
+        try (ScheduledExecutorService checkingRun = Executors.newSingleThreadScheduledExecutor()) {
+            var _ = checkingRun.scheduleWithFixedDelay(
+                    () -> assertThatNoException().isThrownBy(() -> execute(showCheckingRun)),
+                    0,
+                    100,
+                    TimeUnit.MILLISECONDS);
+
+            assertThat(run(AUTOMATIC, fill)).contains(ASKS);
+        }
     }
 }

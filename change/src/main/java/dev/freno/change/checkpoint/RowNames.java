@@ -72,6 +72,16 @@ public final class RowNames {
         return String.format(Locale.ROOT, "%s %08x", start, name.hashCode());
     }
 
+    /** Returns whether a row has this name, whichever server has inserted it. */
+    public static boolean hasName(String rowName, String name) {
+        return stem(withoutOrigin(rowName)).equals(stem(name));
+    }
+
+    /** Returns whether a row may be the checkpoint of the job with this name. A tenant's row keeps only the name's start. */
+    public static boolean mayBelongTo(String rowName, String name) {
+        return rowName.startsWith(name.substring(0, Math.min(name.length(), KEPT_OF_LONG_NAME)));
+    }
+
     public static String withoutOrigin(String rowName) {
         return ORIGIN.matcher(rowName).replaceFirst("");
     }

@@ -37,6 +37,9 @@ record ResumePoint(
             if (saved == null) {
                 return new ResumePoint(job, null, Decision.START, null);
             }
+            if (job.store().isDurable()) {
+                context.resumeState().joinRunAtWorkOn(job.storage().name());
+            }
             ResumeCheck check = new ResumeCheck(connection, context, job.plan(), saved);
             Decision decision = check.decide(mode);
             return new ResumePoint(job, saved, decision, check.checkpointFor(decision));

@@ -1,6 +1,7 @@
 package dev.freno.change.run;
 
 import dev.freno.change.checkpoint.Checkpoint;
+import dev.freno.change.checkpoint.RowNames;
 import dev.freno.change.plan.ChangePlan;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ public final class ResumeState {
     private boolean mayHaveGainedRows;
     private Set<String> runIdsOfEarlierJobs = Set.of();
     private @Nullable Checkpoint examinedByScript;
+    private String checkpointAtWork = "";
 
     private @Nullable Checkpoint found;
     private @Nullable Checkpoint chosen;
@@ -19,6 +21,11 @@ public final class ResumeState {
     /** Names the checkpoints of the script's earlier jobs, while those jobs have only been examined. */
     public void followExaminedJobs(Set<String> earlierRunIds) {
         runIdsOfEarlierJobs = earlierRunIds;
+    }
+
+    /** Names the checkpoint on which another run of the command is at work; empty if there is none. */
+    public void followRunAtWork(String checkpointName) {
+        checkpointAtWork = checkpointName;
     }
 
     /** Lets a finished delete search for matching rows, and ask if it finds one; see {@link dev.freno.change.resume.DeleteOrder}. */
@@ -74,6 +81,13 @@ public final class ResumeState {
     /** Returns the checkpoint at which the job has decided to begin; null for a new job. */
     @Nullable Checkpoint chosen() {
         return chosen;
+    }
+
+    /** Only a planned job has its full name, because a tenant has a checkpoint of its own. */
+    void joinRunAtWorkOn(String ownCheckpoint) {
+        if (RowNames.hasName(checkpointAtWork, RowNames.withoutOrigin(ownCheckpoint))) {
+            joinOtherRun();
+        }
     }
 
     void joinOtherRun() {

@@ -90,6 +90,9 @@ public final class ChangeRun {
      */
     private String schema = "";
 
+    /** The checkpoint on which another run with this job's id is at work; usually empty. */
+    private String checkpointAtWork = "";
+
     private @Nullable Deadline deadline;
     private boolean isFinished;
     private long keptRows;
@@ -455,7 +458,7 @@ public final class ChangeRun {
     }
 
     private ChangeJob newJob(JobList.PreparedJob job, Consumer<String> notices) {
-        return new ChangeJob(
+        ChangeJob created = new ChangeJob(
                 job.work().task(),
                 job.plan(),
                 new JobOptions(
@@ -467,6 +470,8 @@ public final class ChangeRun {
                         job.resumeMode()),
                 job.sessions(),
                 notices);
+        created.resumeState().followRunAtWork(checkpointAtWork);
+        return created;
     }
 
     /**
@@ -495,10 +500,8 @@ public final class ChangeRun {
         try (ChangeRunner runner = new ChangeRunner(list.asRunnerJobs(examination, schema, this::newJob), reporter);
                 status) {
             try (reporter) {
-                list.requireNoOtherRunForRestart(otherRun);
-                if (list.mayNeedAnswer() && otherRun.awaitSignOfLife()) {
-                    list.joinOtherRun();
-                }
+                list.requireNoOtherRunForRestart(otherRun, schema);
+                checkpointAtWork = list.joinRunAtWork(otherRun, schema);
                 list.examine(examination, schema, commandStartNanos, this::newJobForExamination);
                 runner.runToEnd();
             } catch (InterruptedException stopped) {

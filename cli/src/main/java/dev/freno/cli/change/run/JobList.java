@@ -3,6 +3,7 @@ package dev.freno.cli.change.run;
 import dev.freno.change.ChangeJob;
 import dev.freno.change.ChangeRunner;
 import dev.freno.change.checkpoint.NamesInUse;
+import dev.freno.change.checkpoint.RowNames;
 import dev.freno.change.guard.GuardedPlan;
 import dev.freno.change.plan.FiredTriggers;
 import dev.freno.change.script.Script;
@@ -259,10 +260,14 @@ final class JobList {
         return new PreparedJob(currentWork, job.plan(), sessions, name, resumeMode);
     }
 
-    private void checkSavedVariables(String schema) throws SQLException, InterruptedException {
-        List<String> names = script.jobs().stream()
+    private List<String> listCheckpointNames(String schema) {
+        return script.jobs().stream()
                 .map(job -> change.checkpointName(schema, job.identity()))
                 .toList();
+    }
+
+    private void checkSavedVariables(String schema) throws SQLException, InterruptedException {
+        List<String> names = listCheckpointNames(schema);
         run.retry(() -> {
             scriptRun.checkSavedVariables(names, run.sessions());
             return true;
@@ -307,8 +312,30 @@ final class JobList {
         }
     }
 
+    /**
+     * Joins another run that is at work on one of this command's checkpoints. Call it before the first job.
+     *
+     * @return the checkpoint of the other run, with which the job of a tenant compares its own; empty if there is none
+     */
+    String joinRunAtWork(OtherRunDetector otherRun, String schema) throws SQLException, InterruptedException {
+        if (!mayNeedAnswer()) {
+            return "";
+        }
+        String checkpoint = findCheckpointAtWork(otherRun, schema);
+        if (listCheckpointNames(schema).stream().anyMatch(name -> RowNames.hasName(checkpoint, name))) {
+            joinOtherRun();
+        }
+        return checkpoint;
+    }
+
+    private String findCheckpointAtWork(OtherRunDetector otherRun, String schema)
+            throws SQLException, InterruptedException {
+        List<String> names = listCheckpointNames(schema);
+        return otherRun.findCheckpointAtWork(row -> names.stream().anyMatch(name -> RowNames.mayBelongTo(row, name)));
+    }
+
     /** Whether a stopped run can lead to a question or to reset checkpoints. A single plain delete just continues. */
-    boolean mayNeedAnswer() {
+    private boolean mayNeedAnswer() {
         return resumeMode == ResumeMode.AUTOMATIC
                 && (script.jobs().size() > 1 || !script.jobs().getFirst().task().isSimpleDelete());
     }
@@ -316,8 +343,11 @@ final class JobList {
     /**
      * Refuses {@code --restart} beside a run that is at work, which would continue the new jobs with its old time.
      */
-    void requireNoOtherRunForRestart(OtherRunDetector otherRun) throws SQLException, InterruptedException {
-        if (resumeMode == ResumeMode.RESTART && scriptRun.savesTime() && otherRun.awaitSignOfLife()) {
+    void requireNoOtherRunForRestart(OtherRunDetector otherRun, String schema)
+            throws SQLException, InterruptedException {
+        if (resumeMode == ResumeMode.RESTART
+                && scriptRun.savesTime()
+                && !findCheckpointAtWork(otherRun, schema).isEmpty()) {
             throw new JobStoppedException(
                     "another run of this script is at work, and the two runs would not agree about the time. Nothing was"
                             + " changed. Stop that run before --restart, or omit --restart to share its work");
@@ -325,7 +355,7 @@ final class JobList {
     }
 
     /** Lets this run share the work of a run that is at work, with that run's time and variables. Call it before the first job. */
-    void joinOtherRun() {
+    private void joinOtherRun() {
         resumeMode = ResumeMode.RESUME;
         scriptRun = new ScriptRun(script, change.maxRows(), resumeMode, run.view()::printLine);
     }

@@ -330,6 +330,48 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
         assertThat(countRows("flags WHERE flag = 0")).isZero();
     }
 
+    /**
+     * Regression: MariaDB compares a UUID with a number as NULL, so the jobs found no row on either side of their
+     * checkpoints, and reported success. With the other types, they failed in each run.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void checkpointWhoseKeyDoesNotFitTheNewTypeIsUnusable(boolean becomesUuid) throws SQLException {
+        boolean hasUuidType = isPostgres() || countRows("numbers WHERE n = 1 AND VERSION() LIKE '%MariaDB%'") > 0;
+        String create = "CREATE TABLE flags (id %s PRIMARY KEY, flag INT)";
+        String fill = "INSERT INTO flags SELECT %s, n %% 2 FROM numbers WHERE n <= 600";
+        String[] withNumbers = {create.formatted("INT"), fill.formatted("n")};
+        String[] withUuids = {
+            create.formatted(hasUuidType ? "UUID" : "BINARY(16)"),
+            fill.formatted(inDialect("gen_random_uuid()", hasUuidType ? "UUID()" : "UUID_TO_BIN(UUID())"))
+        };
+        String purge = "DELETE FROM flags WHERE flag = 1";
+        executeSql(becomesUuid ? withNumbers : withUuids);
+        stopAfterOneChunk(purge);
+        stopAfterOneChunk(SET_FLAG);
+        executeSql("DROP TABLE flags");
+        executeSql(becomesUuid ? withUuids : withNumbers);
+
+        runToEnd(createCommand(AUTOMATIC, purge));
+
+        assertThat(countRows("flags WHERE flag = 1")).isZero();
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createCommand(AUTOMATIC, SET_FLAG)))
+                .withMessageContainingAll("has another type", "--restart")
+                .withMessageNotContaining("is above");
+        runToEnd(createCommand(RESTART, SET_FLAG));
+        assertThat(countRows("flags WHERE flag = 1")).isEqualTo(300);
+    }
+
+    @Test
+    void updateResumesAfterItsKeyHasBecomeWider() throws SQLException {
+        createFlags();
+        stopAfterOneChunk(SET_FLAG);
+        executeSql("ALTER TABLE flags " + inDialect("ALTER id TYPE BIGINT", "MODIFY id BIGINT"));
+
+        assertThat(runToEnd(createCommand(AUTOMATIC, SET_FLAG)).changed()).isEqualTo(300);
+    }
+
     /** Regression: the date had no quotes, so MySQL read it as a subtraction, and the limit excluded no row. */
     @Test
     void questionPrintsItsLimitAsSqlLiterals() throws SQLException {

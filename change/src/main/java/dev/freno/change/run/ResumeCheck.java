@@ -9,6 +9,7 @@ import dev.freno.change.checkpoint.JobPosition;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.resume.RestartComparison;
 import dev.freno.change.table.Dialect;
+import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
 import dev.freno.change.task.ResumeMode;
 import java.sql.Connection;
@@ -83,7 +84,8 @@ final class ResumeCheck {
         String problem = findPositionProblem();
         if (!problem.isEmpty()) {
             if (!mayDiscardCheckpoint(mode)) {
-                throw new ResumeMessages(connection, plan, saved).explainUnusableCheckpoint(problem, context.options());
+                throw new ResumeMessages(connection, plan, saved)
+                        .explainUnusableCheckpoint(problem, !hasKeyOfOtherType(), context.options());
             }
             context.notices()
                     .accept("The job that was stopped on " + saved.savedAt() + " starts again at the first row: "
@@ -207,7 +209,20 @@ final class ResumeCheck {
         if (!keyColumns(checkpoint, plan).equals(plan.key().columnNamesForCheckpoint())) {
             return "the key of " + table + " is no longer " + checkpoint.keyColumns();
         }
+        if (hasKeyOfOtherType()) {
+            return "the key of " + table + " has another type now";
+        }
         return lacksKeyList() ? "it has no key list, which its statement needs" : "";
+    }
+
+    private boolean hasKeyOfOtherType() throws SQLException {
+        String doneTo = checkpoint.position().doneTo();
+        return doneTo != null
+                && checkpoint.list() == null
+                && plan.key().isUnique()
+                && hasPositionInPlannedTable()
+                && keyColumns(checkpoint, plan).equals(plan.key().columnNamesForCheckpoint())
+                && !plan.key().isComparableWith(connection, RowKey.decode(doneTo));
     }
 
     /**

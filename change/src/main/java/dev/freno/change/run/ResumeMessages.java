@@ -48,8 +48,9 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
                         + (rest.isEmpty() ? "" : ". To leave those out, add to the condition that " + rest));
     }
 
-    JobStoppedException explainUnusableCheckpoint(String problem, JobOptions options) throws SQLException {
-        String rest = describeRemainingRows();
+    JobStoppedException explainUnusableCheckpoint(String problem, boolean mayUseLastKey, JobOptions options)
+            throws SQLException {
+        String rest = mayUseLastKey ? describeRemainingRows() : "";
         return new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
                 + ". Nothing was changed now. To start at the first row, "
                 + (options.isCommand() ? "add --restart" : "give the job another name")

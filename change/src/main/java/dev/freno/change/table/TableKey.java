@@ -6,11 +6,13 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.Sql;
 import dev.freno.change.sql.Sql.Condition;
 import dev.freno.change.sql.Sql.Parameter;
+import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.syntax.SqlLiterals;
 import dev.freno.change.syntax.SqlTemplate;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -425,6 +427,41 @@ public final class TableKey {
             parts.add(value);
         }
         return new RowKey(parts);
+    }
+
+    /**
+     * Returns whether the server can compare the table's rows with a key that was saved earlier. After a migration from
+     * {@code INT} to {@code UUID}, PostgreSQL rejects the comparison, and MariaDB finds no row on either side of the key.
+     *
+     * @param connection a connection in a transaction
+     */
+    public boolean isComparableWith(Connection connection, RowKey saved) throws SQLException {
+        if (saved.parts().size() != columns.size()) {
+            return false;
+        }
+        Savepoint before = connection.setSavepoint();
+        try {
+            List<Parameter> values = new ArrayList<>();
+            List<String> comparisons = new ArrayList<>();
+            for (int i = 0; i < columns.size(); i++) {
+                comparisons.add("(" + comparisonSql(i, "<=", saved, values) + " OR "
+                        + comparisonSql(i, ">", saved, values) + ")");
+            }
+            String select = "SELECT " + String.join(" AND ", comparisons) + " FROM " + table + " k ORDER BY "
+                    + commaSeparatedColumns(of("k.").columns, column -> column.name() + " DESC") + " LIMIT 1";
+            try (BoundStatement statement = Sql.prepare(connection, select, values.toArray());
+                    ResultSet lastRow = statement.executeQuery()) {
+                return !lastRow.next() || lastRow.getBoolean(1);
+            }
+        } catch (IllegalArgumentException neitherNumberNorHex) {
+            return false;
+        } catch (SQLException rejected) {
+            if (SqlFailure.of(rejected).kind() != SqlFailure.Kind.FINAL) {
+                throw rejected;
+            }
+            connection.rollback(before);
+            return false;
+        }
     }
 
     /** Queries the highest key in the table; null if the table is empty. */

@@ -74,7 +74,8 @@ final class MySqlOptionFiles {
     /** Returns the options in the lines of a file that the caller has read. */
     static List<Option> parse(Path file, List<String> lines, SettingsCollector collector) {
         MySqlOptionFiles reader = new MySqlOptionFiles(collector);
-        reader.parseLines(file, lines);
+        reader.parseLines(
+                file, lines.stream().map(MySqlOptionFiles::removeComment).toList());
         return List.copyOf(reader.options);
     }
 
@@ -84,7 +85,7 @@ final class MySqlOptionFiles {
                     "like mysql, freno ignores " + file + ", because everybody can write to it. Run chmod 600 " + file);
         } else if (openFiles.size() <= MAX_DEPTH && !openFiles.contains(file.normalize())) {
             openFiles.add(file.normalize());
-            parseLines(file, TextFiles.readLines(file));
+            parseLines(file, TextFiles.readLines(file, MySqlOptionFiles::removeComment));
             openFiles.removeLast();
         }
     }
@@ -92,8 +93,8 @@ final class MySqlOptionFiles {
     private void parseLines(Path file, List<String> lines) {
         String group = null;
         for (int i = 0; i < lines.size(); i++) {
-            String text = removeComment(lines.get(i)).strip();
-            if (text.isEmpty() || text.startsWith(";")) {
+            String text = lines.get(i).strip();
+            if (text.isEmpty()) {
                 continue;
             }
             String place = "line " + (i + 1) + " of " + file;
@@ -123,12 +124,12 @@ final class MySqlOptionFiles {
     }
 
     private static String removeComment(String line) {
+        if (line.startsWith("#") || line.stripLeading().startsWith(";")) {
+            return "";
+        }
         // Each login reads the files again, and most of their lines need no regular expression.
         if (line.indexOf('#') < 0) {
             return line;
-        }
-        if (line.startsWith("#")) {
-            return "";
         }
         Matcher beforeComment = WITHOUT_COMMENT.matcher(line);
         return beforeComment.lookingAt() ? beforeComment.group() : "";

@@ -29,9 +29,9 @@ final class PgpassFile {
                 List.of(Integer.toString(url.server().port())),
                 List.of(url.database()),
                 List.of(url.user()));
-        for (String line : TextFiles.readLines(file)) {
+        for (String line : TextFiles.readLines(file, text -> text.startsWith("#") ? "" : text)) {
             Matcher fields = LINE.matcher(line);
-            boolean matches = fields.matches() && !line.startsWith("#");
+            boolean matches = fields.matches();
             for (int i = 0; matches && i < wanted.size(); i++) {
                 String field = fields.group(i + 1);
                 matches = field.equals("*") || wanted.get(i).contains(unescape(field));

@@ -31,7 +31,7 @@ final class PostgresServiceFile {
     private static boolean addSection(Path file, String service, SettingsCollector collector) {
         boolean isInSection = false;
         int number = 0;
-        for (String line : TextFiles.readLines(file)) {
+        for (String line : TextFiles.readLines(file, text -> text.strip().startsWith("#") ? "" : text)) {
             number++;
             String text = line.strip();
             if (text.startsWith("[")) {
@@ -39,7 +39,7 @@ final class PostgresServiceFile {
                     break;
                 }
                 isInSection = text.startsWith("[" + service + "]");
-            } else if (isInSection && !text.isEmpty() && !text.startsWith("#")) {
+            } else if (isInSection && !text.isEmpty()) {
                 addLine(text, "line " + number + " of " + file, file, collector);
             }
         }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 
 /** Reads files with login settings, such as {@code .my.cnf} and {@code .pgpass}. */
 final class TextFiles {
@@ -23,16 +24,16 @@ final class TextFiles {
     private TextFiles() {}
 
     /**
-     * Returns the lines of a file. Like {@code psql} and {@code mysql}, treats a missing or unreadable file as empty.
+     * Returns the lines of a file, without their comments. Like {@code psql} and {@code mysql}, treats a missing or unreadable file as empty.
      *
      * @throws IllegalArgumentException if the file is too large or no {@linkplain TextInput text}, or reading it fails
      */
-    static List<String> readLines(Path file) {
+    static List<String> readLines(Path file, UnaryOperator<String> removeComment) {
         if (!isReadable(file)) {
             return List.of();
         }
         try {
-            return TextInput.decode(readBytes(file)).lines().toList();
+            return TextInput.decodeLines(readBytes(file), removeComment);
         } catch (IOException notText) {
             throw new IllegalArgumentException(file + " " + notText.getMessage(), notText);
         }

@@ -257,6 +257,24 @@ class LoginResolverTest {
                 .withMessageContaining(".my.cnf is not in UTF-8, in line 2");
     }
 
+    /** Regression: a comment in Latin-1, even in the server's own my.cnf, made freno refuse every login. */
+    @Test
+    void commentsInLoginFilesMayHaveAnyEncoding() throws IOException {
+        Files.writeString(
+                home.resolve(".my.cnf"),
+                "# für den Shop\n[client]\n ; Größe\nuser=job\npassword='a#b' # geändert\n",
+                StandardCharsets.ISO_8859_1);
+        Files.writeString(
+                home.resolve(".pg_service.conf"), "[shop]\n # für den Shop\nuser=job\n", StandardCharsets.ISO_8859_1);
+        Path passwords =
+                Files.writeString(home.resolve(".pgpass"), "# geändert\n*:*:*:job:c#d\n", StandardCharsets.ISO_8859_1);
+        Files.setPosixFilePermissions(passwords, PosixFilePermissions.fromString("rw-------"));
+
+        assertThat(account("mysql://db1/shop", Map.of())).isEqualTo("job/a#b");
+        assertThat(account("postgresql://db1/shop", Map.of("PGSERVICE", "shop")))
+                .isEqualTo("job/c#d");
+    }
+
     @Test
     void optionFileIncludesAreAppliedInOrder() throws IOException {
         Path directory = Files.createDirectory(home.resolve("conf.d"));

@@ -8,7 +8,9 @@ import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 import org.apache.commons.io.input.BoundedInputStream;
@@ -38,6 +40,21 @@ public final class TextInput {
     /** Returns the text without its byte order mark, and with its line ends unchanged. */
     public static String decode(byte[] bytes) throws IOException {
         return requireText(openReader(new ByteArrayInputStream(bytes)).readAllAsString());
+    }
+
+    /**
+     * Returns the lines of a text without their comments. A comment may have any encoding, because nothing is read from it.
+     *
+     * @param removeComment returns the part of a line before its comment
+     */
+    public static List<String> decodeLines(byte[] bytes, UnaryOperator<String> removeComment) throws IOException {
+        List<String> lines = openReader(new ByteArrayInputStream(bytes))
+                .readAllAsString()
+                .lines()
+                .map(removeComment)
+                .toList();
+        requireText(String.join("\n", lines));
+        return lines;
     }
 
     /** Returns the first line without its end, or "" for an empty input. Does not wait for the input to end. */

@@ -363,6 +363,25 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
         assertThat(countRows("flags WHERE flag = 1")).isEqualTo(300);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            BYTEA        | int4send(n)                    | VARBINARY(9) | UNHEX(HEX(n + 60000))
+            BIT(16)      | n::bit(16)                     | BIT(16)      | n
+            UUID         | gen_random_uuid()              | VARCHAR(9) CHARACTER SET latin1 | CONCAT('é', n)
+            TIMESTAMPTZ  | now() + n * INTERVAL '1 hour'  | TIMESTAMP(3) | NOW(3) + INTERVAL n MINUTE
+            INT[]        | ARRAY[n]                       | BIGINT UNSIGNED | 18446744073709551615 - n
+            """)
+    void updateResumesWithEachTypeOfKey(String postgresType, String postgresKey, String mySqlType, String mySqlKey)
+            throws SQLException {
+        executeSql(
+                "CREATE TABLE flags (code " + inDialect(postgresType, mySqlType)
+                        + ", id INT, flag INT, PRIMARY KEY (code, id))",
+                "INSERT INTO flags SELECT " + inDialect(postgresKey, mySqlKey) + ", n, 0 FROM numbers WHERE n <= 300");
+        stopAfterOneChunk(SET_FLAG);
+
+        assertThat(runToEnd(createCommand(AUTOMATIC, SET_FLAG)).changed()).isEqualTo(300);
+    }
+
     @Test
     void updateResumesAfterItsKeyHasBecomeWider() throws SQLException {
         createFlags();

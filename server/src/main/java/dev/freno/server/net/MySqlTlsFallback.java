@@ -65,6 +65,9 @@ final class MySqlTlsFallback {
                     !server.hasPlainLoginWorked && failure instanceof SQLException error && error.getErrorCode() > 0;
             if (!isStillRefused) {
                 servers.remove(request.server());
+            } else if (server.handshakes.pauseNanos() == PAUSES.first().toNanos()) {
+                // One failed handshake may be a network fault, and the account may have REQUIRE SSL.
+                server.handshakes.cancelPause();
             }
             throw failure;
         }

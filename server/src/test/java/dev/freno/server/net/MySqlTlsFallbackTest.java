@@ -66,6 +66,16 @@ class MySqlTlsFallbackTest {
         assertThat(handshakes).isBetween(2, 99);
     }
 
+    /** Regression: after one reset handshake, an account with REQUIRE SSL got only plain logins for over ten seconds. */
+    @Test
+    void serverThatDemandsTlsGetsItAtTheNextLoginAfterOneFailedHandshake() throws Exception {
+        acceptsPlainLogin = false;
+        assertThatThrownBy(() -> logIn(TlsSettings.Mode.PREFERRED)).hasMessage("Access denied");
+        isTlsUsable = true;
+
+        assertThat(logIn(TlsSettings.Mode.PREFERRED)).isTrue();
+    }
+
     @Test
     void serverThatBeginsToDemandTlsGetsItAtTheNextLogin() throws Exception {
         assertThat(logIn(TlsSettings.Mode.PREFERRED)).isFalse();

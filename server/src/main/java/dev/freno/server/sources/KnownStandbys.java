@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param exclusions the listed hosts and WAL archivers whose rows freno has taken out of {@code names}. That is done once,
  *     because a second time would remove a standby of the same name
  * @param running the numbered names of the standbys that stream from another standby, or that answer freno; not saved
+ * @param lastConnections the last replication connection of each standby that answers freno, by the address at which it answers
  */
 public record KnownStandbys(
         String systemIdAndTimeline,
@@ -34,11 +35,21 @@ public record KnownStandbys(
         @Nullable KnownStandbys ofPreviousCluster,
         Map<String, String> subscriptions,
         Set<String> exclusions,
-        Set<InstanceKey> running) {
+        Set<InstanceKey> running,
+        Map<InstanceKey, LastConnection> lastConnections) {
     public static final KnownStandbys NONE = new KnownStandbys("", Set.of(), Set.of());
 
     /** Precedes the name of a replication slot in checks and commands. */
     public static final String SLOT_PREFIX = "slot.";
+
+    /**
+     * How a standby was last seen streaming.
+     *
+     * @param name the standby's name in checks, without a number
+     * @param clientAddress the {@code client_addr} of its WAL sender; empty for a Unix socket
+     * @param serverId changes when the standby restarts, or when its address goes to another server
+     */
+    public record LastConnection(InstanceKey name, String clientAddress, String serverId) {}
 
     public KnownStandbys {
         names = Set.copyOf(names);
@@ -46,10 +57,11 @@ public record KnownStandbys(
         subscriptions = Map.copyOf(subscriptions);
         exclusions = Set.copyOf(exclusions);
         running = Set.copyOf(running);
+        lastConnections = Map.copyOf(lastConnections);
     }
 
     public KnownStandbys(String systemIdAndTimeline, Set<InstanceKey> names, Set<String> usedSlots) {
-        this(systemIdAndTimeline, names, usedSlots, null, Map.of(), Set.of(), Set.of());
+        this(systemIdAndTimeline, names, usedSlots, null, Map.of(), Set.of(), Set.of(), Map.of());
     }
 
     /**
@@ -69,7 +81,14 @@ public record KnownStandbys(
                 ? ofPreviousCluster
                 : new KnownStandbys(systemIdAndTimeline, names, usedSlots);
         return new KnownStandbys(
-                next.systemIdAndTimeline, next.names, next.usedSlots, previous, subscriptions, exclusions, running);
+                next.systemIdAndTimeline,
+                next.names,
+                next.usedSlots,
+                previous,
+                subscriptions,
+                exclusions,
+                running,
+                Map.of());
     }
 
     /** Returns the standbys of both lists. A list from another cluster or timeline adds no standbys. */
@@ -94,8 +113,18 @@ public record KnownStandbys(
             slots.add(host.substring(SLOT_PREFIX.length()));
             logicalSlots.remove(host.substring(SLOT_PREFIX.length()));
         }
+        Set<InstanceKey> forgotten = findSharedNames(name -> !remaining.contains(name));
+        Map<InstanceKey, LastConnection> connections = new HashMap<>(lastConnections);
+        connections.values().removeIf(last -> forgotten.contains(last.name()));
         return new KnownStandbys(
-                systemIdAndTimeline, remaining, slots, ofPreviousCluster, logicalSlots, exclusions, running);
+                systemIdAndTimeline,
+                remaining,
+                slots,
+                ofPreviousCluster,
+                logicalSlots,
+                exclusions,
+                running,
+                connections);
     }
 
     /** Returns the matching names without their numbers, such as {@code standby.db} for {@code standby.db.no2}. */
@@ -105,15 +134,30 @@ public record KnownStandbys(
 
     public KnownStandbys withNames(Set<InstanceKey> latest) {
         return new KnownStandbys(
-                systemIdAndTimeline, latest, usedSlots, ofPreviousCluster, subscriptions, exclusions, running);
+                systemIdAndTimeline,
+                latest,
+                usedSlots,
+                ofPreviousCluster,
+                subscriptions,
+                exclusions,
+                running,
+                lastConnections);
     }
 
     public KnownStandbys withExclusions(Set<String> latest) {
         return new KnownStandbys(
-                systemIdAndTimeline, names, usedSlots, ofPreviousCluster, subscriptions, latest, running);
+                systemIdAndTimeline,
+                names,
+                usedSlots,
+                ofPreviousCluster,
+                subscriptions,
+                latest,
+                running,
+                lastConnections);
     }
 
     public KnownStandbys withSubscriptions(Map<String, String> latest) {
-        return new KnownStandbys(systemIdAndTimeline, names, usedSlots, ofPreviousCluster, latest, exclusions, running);
+        return new KnownStandbys(
+                systemIdAndTimeline, names, usedSlots, ofPreviousCluster, latest, exclusions, running, lastConnections);
     }
 }

@@ -7,6 +7,7 @@ import dev.freno.server.json.JsonFields;
 import dev.freno.server.json.JsonWriter;
 import dev.freno.server.sources.FormerStoreFiles;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.sources.KnownStandbys.LastConnection;
 import dev.freno.server.topology.ServerIdentity;
 import java.io.File;
 import java.io.IOException;
@@ -266,6 +267,18 @@ public final class KnownClusterFile {
         if (!cluster.standbys().exclusions().isEmpty()) {
             json.put("Exclusions", toSortedTexts(cluster.standbys().exclusions()));
         }
+        if (!cluster.standbys().lastConnections().isEmpty()) {
+            json.openArray("LastConnections");
+            cluster.standbys()
+                    .lastConnections()
+                    .forEach((address, last) -> json.openObject()
+                            .put("Address", address.toString())
+                            .put("Name", last.name().toString())
+                            .put("ClientAddress", last.clientAddress())
+                            .put("ServerId", last.serverId())
+                            .closeObject());
+            json.closeArray();
+        }
         KnownStandbys previous = cluster.standbys().ofPreviousCluster();
         if (previous != null) {
             writeStandbyFields(json, PREVIOUS, previous);
@@ -348,7 +361,21 @@ public final class KnownClusterFile {
                                 slot -> slot.getString("Timeline"),
                                 (first, _) -> first)),
                 Set.copyOf(json.getStrings(prefix + "Exclusions")),
-                Set.of());
+                Set.of(),
+                toLastConnections(json, prefix + "LastConnections"));
+    }
+
+    private static Map<InstanceKey, LastConnection> toLastConnections(JsonFields json, String field) {
+        Map<InstanceKey, LastConnection> connections = new HashMap<>();
+        for (JsonFields last : json.getObjects(field)) {
+            connections.put(
+                    toHost(last.getString("Address")),
+                    new LastConnection(
+                            toHost(last.getString("Name")),
+                            last.getString("ClientAddress"),
+                            last.getString("ServerId")));
+        }
+        return connections;
     }
 
     private static ServerIdentity toIdentity(JsonFields server) {

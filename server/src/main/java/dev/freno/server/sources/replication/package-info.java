@@ -80,7 +80,8 @@
  *
  * <p>{@code known-servers/STORE.json} has the {@code Version}, the {@code Seeds}, the {@code Servers} with their
  * addresses and identities, the {@code Forgotten} addresses, the {@code AppliedCommands}, and for PostgreSQL the
- * {@code Timeline}, the {@code Standbys}, the {@code UsedSlots}, the {@code Subscriptions} and the {@code Exclusions}.
+ * {@code Timeline}, the {@code Standbys}, the {@code UsedSlots}, the {@code Subscriptions}, the {@code Exclusions}
+ * and the {@code LastConnections}.
  * A PostgreSQL store without seeds keeps those in {@code known-servers/standbys-SYSTEMID/STORE.json}. A node replaces
  * the file atomically within a second of a change, and when it stops.
  *

@@ -1,6 +1,7 @@
 package dev.freno.server.stores.postgresql;
 
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.sources.KnownStandbys.LastConnection;
 import dev.freno.server.sources.StandbyNames;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -102,6 +103,7 @@ final class CascadeFinder {
      *
      * @param direct the rows of the primary
      * @param archiverIds the senders whose clients are no servers, so that freno tries no login there
+     * @param savedAddresses the addresses at which standbys have answered, possibly before a restart of freno
      */
     Cascade find(
             InstanceKey primary,
@@ -109,8 +111,10 @@ final class CascadeFinder {
             List<WalSender> direct,
             StandbyAddresses given,
             Set<String> archiverIds,
+            Set<InstanceKey> savedAddresses,
             long askedNanos) {
         Set<InstanceKey> wanted = new HashSet<>(lastSenders.keySet());
+        wanted.addAll(savedAddresses);
         wanted.addAll(listedHosts.values());
         wanted.addAll(delistedHosts.keySet());
         if (!direct.isEmpty()) {
@@ -325,6 +329,39 @@ final class CascadeFinder {
                 : report.readNanos() / NANOS_PER_SECOND < sender.connectedAtSeconds();
     }
 
+    /** Returns the report that the last probe has got from an address; null if it has got none. */
+    @Nullable StandbyReport reportAt(InstanceKey address) {
+        return reports.get(address);
+    }
+
+    /**
+     * Returns the connections of the unlisted standbys that stream now, and the saved ones of those that are cut off. Keeps a
+     * saved connection while the first login at its address is running.
+     */
+    Map<InstanceKey, LastConnection> updateLastConnections(
+            Map<InstanceKey, LastConnection> saved, InstanceKey primary, Set<InstanceKey> listed) {
+        Map<InstanceKey, LastConnection> latest = new HashMap<>();
+        saved.forEach((address, last) -> {
+            StandbyReport standby = reports.get(address);
+            boolean mayBeCutOff = standby == null
+                    ? !address.equals(primary) && poller.failureAt(address).isEmpty()
+                    : standby.serverId().equals(last.serverId())
+                            && (!standby.isConnected() || lastSenders.containsKey(address));
+            if (mayBeCutOff && !listed.contains(address)) {
+                latest.put(address, last);
+            }
+        });
+        lastSenders.forEach((address, sender) -> {
+            StandbyReport standby = Objects.requireNonNull(reports.get(address));
+            if (standby.isConnected() && senderIds.contains(sender.id())) {
+                latest.put(
+                        address,
+                        new LastConnection(sender.name(), Objects.toString(sender.address(), ""), standby.serverId()));
+            }
+        });
+        return latest;
+    }
+
     /**
      * Returns the name of each standby that has left the list while it still answered, and is now neither connected nor
      * reachable. A pod in a smart shutdown is such a case: it refuses new logins, but keeps streaming until its sessions
@@ -360,8 +397,7 @@ final class CascadeFinder {
                     .anyMatch(sender -> sender.name().equals(last.name())
                             && !sender.id().equals(last.id())
                             && sender.connectedAtSeconds() > last.readNanos() / NANOS_PER_SECOND - 1
-                            && sender.connectedAtSeconds() < standby.readNanos() / NANOS_PER_SECOND - 1
-                            && sender.readNanos() / NANOS_PER_SECOND > standby.readNanos() / NANOS_PER_SECOND + 1);
+                            && sender.wasConnectedAround(standby.readNanos()));
             if (isReplaced && isExpected.test(last.name())) {
                 names.add(last.name());
             }

@@ -2,6 +2,7 @@ package dev.freno.server.stores.postgresql;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.sources.KnownStandbys.LastConnection;
 import dev.freno.server.sources.StandbyNames;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -89,7 +90,11 @@ final class ExpectedStandbys {
         usedSlots.addAll(known.usedSlots());
     }
 
-    KnownStandbys toKnownStandbys(Map<String, String> subscriptions, Set<String> exclusions, Set<InstanceKey> running) {
+    KnownStandbys toKnownStandbys(
+            Map<String, String> subscriptions,
+            Set<String> exclusions,
+            Set<InstanceKey> running,
+            Map<InstanceKey, LastConnection> lastConnections) {
         return new KnownStandbys(
                 systemIdAndTimeline,
                 connectedNanos.keySet(),
@@ -97,7 +102,8 @@ final class ExpectedStandbys {
                 ofPreviousCluster,
                 subscriptions,
                 exclusions,
-                running);
+                running,
+                lastConnections);
     }
 
     /**

@@ -10,6 +10,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.QueryResult;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.sources.KnownStandbys.LastConnection;
 import dev.freno.server.sources.StandbyNames;
 import dev.freno.server.stores.postgresql.CascadeFinder.Cascade;
 import dev.freno.server.stores.postgresql.ExpectedStandbys.FormerRole;
@@ -175,7 +176,9 @@ final class StandbyLagReader {
         long written = history.recordPrimaryPosition(position, askedNanos);
         long timeline = Long.parseLong(position.firstRowText(1), 16);
         StandbyAddresses given = addresses.get();
-        Cascade cascade = cascades.find(primary, timeline, direct, given, archiverIds, askedNanos);
+        Set<InstanceKey> savedAddresses =
+                Objects.requireNonNull(saved.get()).lastConnections().keySet();
+        Cascade cascade = cascades.find(primary, timeline, direct, given, archiverIds, savedAddresses, askedNanos);
         Map<WalSender, String> excluded = findExcludedSenders(cascade);
         List<WalSender> standbys = cascade.senders().stream()
                 .filter(sender -> !excluded.containsKey(sender))
@@ -206,10 +209,14 @@ final class StandbyLagReader {
         boolean wasListed = exclusions.contains(primary.toString());
         FormerStandby formerStandby =
                 new FormerStandby(StandbyNames.of(own[3], own[4]), wasListed ? FormerRole.NO_STANDBY : formerRole);
+        Map<InstanceKey, LastConnection> connections =
+                cascades.updateLastConnections(known.lastConnections(), primary, given.listed());
+        expectStandbysHiddenByNamesakes(connections, live, askedNanos);
         Map<InstanceKey, StandbyOrSlotReading> lags = findMissingStandbys(live, formerStandby, askedNanos);
         lags.putAll(findUnexplainedSlots(cascade, given, askedNanos));
         // If an operator has just forgotten a standby, the next probe adopts that change.
-        saved.compareAndSet(known, expected.toKnownStandbys(known.subscriptions(), exclusions, cascade.running()));
+        saved.compareAndSet(
+                known, expected.toKnownStandbys(known.subscriptions(), exclusions, cascade.running(), connections));
 
         List<WalSender> counted = standbys.stream()
                 .filter(standby -> !isReplacedSender(standby, live, askedNanos))
@@ -300,6 +307,33 @@ final class StandbyLagReader {
         return !live.contains(sender)
                 && live.stream().anyMatch(sender::hasNameAndAddressOf)
                 && lagSeconds(history.computeLag(sender.flushLsn(), askedNanos)) > CONFIRMATION_SECONDS;
+    }
+
+    /**
+     * Expects one more standby for each one that is cut off and still answers, while standbys at other client addresses use up its
+     * name. Unlike {@link CascadeFinder#takeReplacedStandbys}, this also works after a restart of freno. Removes the
+     * connections of those standbys, so that each is added once, and those of the standbys that freno does not expect.
+     */
+    private void expectStandbysHiddenByNamesakes(
+            Map<InstanceKey, LastConnection> connections, List<WalSender> live, long askedNanos) {
+        Map.copyOf(connections).forEach((address, last) -> {
+            StandbyReport standby = cascades.reportAt(address);
+            if (standby == null || standby.isConnected()) {
+                return;
+            }
+            long namesakes = live.stream()
+                    .filter(sender -> sender.name().equals(last.name())
+                            && !Objects.toString(sender.address(), "").equals(last.clientAddress())
+                            && sender.wasConnectedAround(standby.readNanos()))
+                    .count();
+            long expectedCount = expected.count(last.name());
+            if (namesakes >= expectedCount) {
+                connections.remove(address);
+                if (expectedCount > 0) {
+                    expected.addNamesake(last.name(), askedNanos);
+                }
+            }
+        });
     }
 
     /** Records the connected standbys, and returns a reading for each standby that is not connected. */

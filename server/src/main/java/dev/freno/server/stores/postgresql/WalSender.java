@@ -94,6 +94,11 @@ record WalSender(
         return name().equals(other.name()) && Objects.equals(address, other.address);
     }
 
+    /** Returns whether the client was connected from a second before the given time until a second after it. */
+    boolean wasConnectedAround(long nanos) {
+        return connectedAtSeconds() < nanos / NANOS_PER_SECOND - 1 && readNanos - nanos > NANOS_PER_SECOND;
+    }
+
     /** Returns when the client connected, in seconds of freno's monotonic clock; NaN if the row is hidden. */
     double connectedAtSeconds() {
         return readNanos / NANOS_PER_SECOND - ageSeconds;

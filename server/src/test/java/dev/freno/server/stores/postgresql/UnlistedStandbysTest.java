@@ -402,6 +402,77 @@ class UnlistedStandbysTest {
         assertThat(probe(clone)).isEqualTo(Map.of("standby.db", 0.0));
     }
 
+    /** Lets a standby stream, and restarts freno. Returns that standby. */
+    private Client restartAfterOneStandby() {
+        Client first = new Client("db", "10.0.0.2");
+        answer("10.0.0.2", first, true);
+        probe(first);
+        poller.reports.clear();
+        reader = newReader();
+        second += 10;
+        return first;
+    }
+
+    /** Probes twice, with a report between the probes, in which the server at 10.0.0.2 is not connected. */
+    private Map<String, Double> probeBesideCutOff(Client cutOff, Client... direct) {
+        second += 2;
+        answer("10.0.0.2", cutOff, false);
+        probe(direct);
+        second += 2;
+        return probe(direct);
+    }
+
+    /** Regression: after a restart, freno had no address for the first standby, and took the clone for it. */
+    @Test
+    void namesakeDoesNotReplaceACutOffStandbyAcrossARestart() {
+        Client first = restartAfterOneStandby();
+        Client clone = new Client("db", "10.0.0.3");
+        poller.pending = Set.of(host("10.0.0.2"));
+        probe(clone);
+        assertThat(probeBesideCutOff(first, clone))
+                .isEqualTo(Map.of("standby.db.at.10.0.0.3", 0.0, "standby.db.no2", FAILED));
+        forget("standby.db.no2");
+        assertThat(probeBesideCutOff(first, clone)).isEqualTo(Map.of("standby.db", 0.0));
+    }
+
+    private void forget(String name) {
+        saved.updateAndGet(known -> known.withoutForgotten(
+                new SkippedHost(name + "@/forgotten", Expiry.NEVER, RuleOrigin.UNKNOWN), "shop"));
+    }
+
+    @Test
+    void podThatIsRebuiltDuringARestartOfFrenoIsOneStandby() {
+        restartAfterOneStandby();
+        assertThat(probe(new Client("db", "10.0.0.3"))).isEqualTo(Map.of("standby.db", 0.0));
+        assertThat(saved.get().lastConnections()).isEmpty();
+    }
+
+    @Test
+    void otherPodAtTheSavedAddressIsNotTakenForTheStandby() {
+        restartAfterOneStandby();
+        assertThat(probeBesideCutOff(new Client("other", "10.0.0.2"), new Client("db", "10.0.0.3")))
+                .isEqualTo(Map.of("standby.db", 0.0));
+    }
+
+    @Test
+    void deadSenderOfACutOffStandbyIsNoNamesakeAfterARestart() {
+        Client first = restartAfterOneStandby();
+        assertThat(probeBesideCutOff(first, first)).containsOnlyKeys("standby.db");
+    }
+
+    @Test
+    void forgottenTwinDoesNotReturnWithARestart() {
+        Client first = new Client("db", "10.0.0.2");
+        Client twin = new Client("db", "10.0.0.3");
+        answer("10.0.0.2", first, true);
+        probe(first, twin);
+        assertThat(probeBesideCutOff(first, twin)).containsOnlyKeys("standby.db.at.10.0.0.3", "standby.db.no2");
+        forget("standby.db.no2");
+        probe(twin);
+        reader = newReader();
+        assertThat(probeBesideCutOff(first, twin)).isEqualTo(Map.of("standby.db", 0.0));
+    }
+
     /** {@code ForgetAfterSeconds} never forgot a standby while another one of the same name answered. */
     @Test
     void eachNamesakeIsRunningOnlyWhileItIsConnectedOrAnswers() {

@@ -27,6 +27,7 @@ final class PostgresConnector implements DatabaseConnector {
     private final TimeSource moments;
     private final Map<String, WalConsumerMonitor> consumersByCluster = new ConcurrentHashMap<>();
     private final Map<String, ReplicaMonitor> replicasByCluster = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, String> systemIdsByPrimary = new ConcurrentHashMap<>();
     private final AuroraReaders auroraReaders = new AuroraReaders(AuroraReaders.Engine.POSTGRESQL);
     private volatile StandbyAddresses addresses;
     private volatile ConnectionBudget.@Nullable Share connections;
@@ -54,13 +55,27 @@ final class PostgresConnector implements DatabaseConnector {
         return replicas;
     }
 
+    /** A store with seeds needs no search for the standbys of a former cluster, because its host discovery reports them. */
+    private ReplicaMonitor replicasOfPrimary(InstanceKey primary, String systemId) {
+        ReplicaMonitor replicas = replicasOfCluster(systemId);
+        String formerId = systemIdsByPrimary.put(primary, systemId);
+        if (formerId != null && !formerId.equals(systemId) && settings.seeds().isEmpty()) {
+            replicas.expectStandbys(CutOffStandbys.find(
+                    createPoller(formerId),
+                    replicasOfCluster(formerId).readKnownStandbys(),
+                    primary,
+                    moments.now().nanos()));
+        }
+        return replicas;
+    }
+
+    private StandbyPoller createPoller(String systemId) {
+        return new StandbyPoller(systemId, this::connectToStandby, login::runInBackground, moments);
+    }
+
     private ReplicaMonitor createReplicaMonitor(String systemId) {
         ReplicaMonitor replicas = new ReplicaMonitor(
-                new StandbyPoller(systemId, this::connectToStandby, login::runInBackground, moments),
-                () -> addresses,
-                settings.countsSlots(),
-                settings.subscriberSlots(),
-                moments);
+                createPoller(systemId), () -> addresses, settings.countsSlots(), settings.subscriberSlots(), moments);
         Function<String, SavedStandbys> filesOfStore = files;
         if (filesOfStore != null && settings.seeds().isEmpty()) {
             replicas.useFile(filesOfStore.apply(systemId));
@@ -100,7 +115,7 @@ final class PostgresConnector implements DatabaseConnector {
                 server,
                 settings.queries(),
                 this::walConsumersOfCluster,
-                this::replicasOfCluster,
+                systemId -> replicasOfPrimary(server, systemId),
                 auroraReaders,
                 moments);
     }
@@ -114,6 +129,7 @@ final class PostgresConnector implements DatabaseConnector {
     public void inheritStateOnReload(DatabaseConnector before) {
         if (before instanceof PostgresConnector previous) {
             auroraReaders.inheritStateFrom(previous.auroraReaders);
+            systemIdsByPrimary.putAll(previous.systemIdsByPrimary);
             previous.consumersByCluster.forEach(
                     (cluster, state) -> walConsumersOfCluster(cluster).inheritStateFrom(state));
             previous.replicasByCluster.forEach(

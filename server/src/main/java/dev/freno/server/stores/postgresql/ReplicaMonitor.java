@@ -72,6 +72,23 @@ final class ReplicaMonitor {
         foundSlots = before.foundSlots;
     }
 
+    /** Returns the known standbys, without those that an operator has forgotten since the last probe. */
+    KnownStandbys readKnownStandbys() {
+        SavedStandbys saved = file;
+        try {
+            return Objects.requireNonNull(
+                    (saved == null ? known : saved.load(moments.now().epochMillis())).get());
+        } catch (IOException damaged) {
+            // The probes of this cluster have reported the damaged file.
+            return KnownStandbys.NONE;
+        }
+    }
+
+    /** Holds jobs until standbys with these names have connected, or are skipped or forgotten. */
+    void expectStandbys(Set<InstanceKey> names) {
+        standbys.expectStandbys(names);
+    }
+
     /** Returns the slots of the subscriptions that freno has found. */
     Set<String> foundSlots() {
         return foundSlots;

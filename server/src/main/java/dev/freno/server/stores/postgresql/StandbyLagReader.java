@@ -95,6 +95,9 @@ final class StandbyLagReader {
     /** The senders because of which freno has expected one more standby, as they were first seen. */
     private final List<WalSender> additionalSenders = new ArrayList<>();
 
+    /** The standbys of a former cluster at the primary's address, which the next probe adds to the expected ones. */
+    private final Set<InstanceKey> cutOffNames = new HashSet<>();
+
     private Set<String> archiverIds = Set.of();
 
     /** The names that were last seen in {@code pg_stat_replication} of a standby, with that standby's address. */
@@ -119,7 +122,12 @@ final class StandbyLagReader {
             reconnects.inheritStateFrom(before.reconnects);
             additionalSenders.addAll(before.additionalSenders);
             relaysByName.putAll(before.relaysByName);
+            cutOffNames.addAll(before.cutOffNames);
         }
+    }
+
+    synchronized void expectStandbys(Set<InstanceKey> names) {
+        cutOffNames.addAll(names);
     }
 
     /** Returns why freno cannot ask a standby for its own standbys; the reason is empty if freno has no address. */
@@ -193,6 +201,12 @@ final class StandbyLagReader {
 
         KnownStandbys known = Objects.requireNonNull(saved.get());
         expected.adopt(known, history.systemIdAndTimeline(), askedNanos);
+        for (InstanceKey name : cutOffNames) {
+            if (expected.count(name) == 0) {
+                expected.addNamesake(name, askedNanos);
+            }
+        }
+        cutOffNames.clear();
         Set<String> exclusions = stopExpecting(excluded, known.exclusions(), given);
         for (WalSender ended : reconnects.findEndedSenders(cascade, given.listed())) {
             if (additionalSenders.removeIf(earlier -> earlier.id().equals(ended.id()))) {

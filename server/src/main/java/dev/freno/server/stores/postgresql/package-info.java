@@ -27,6 +27,9 @@
  * measures, so that a standby has one name. A standby is polled every two seconds, and with each probe while it feeds an
  * unlisted standby. The first probe waits up to three seconds for those logins.
  *
+ * <p>If another cluster takes the primary's address in a store without seeds, {@code CutOffStandbys} asks the standbys of the former
+ * cluster once. The new cluster must have a standby with the name of each one that still answers and is cut off.
+ *
  * <h2>Slots that hold jobs</h2>
  *
  * <p>The time of a consumer's last progress is kept in memory, so after a restart of freno, an abandoned slot may hold

@@ -473,6 +473,40 @@ class UnlistedStandbysTest {
         assertThat(probeBesideCutOff(first, twin)).isEqualTo(Map.of("standby.db", 0.0));
     }
 
+    /** Lets another cluster take the primary's address, in a store without seeds. */
+    private void replaceCluster() {
+        KnownStandbys former = saved.getAndSet(KnownStandbys.NONE);
+        reader = newReader();
+        reader.expectStandbys(CutOffStandbys.find(poller, former, PRIMARY, nanos()));
+        poller.reports.clear();
+    }
+
+    /** Regression: checks got 200 after {@code pg_upgrade}, while a standby of the old cluster served outdated rows. */
+    @Test
+    void standbyThatANewClusterLeavesBehindHoldsJobsUntilItIsRebuilt() {
+        Client db2 = new Client("db2", "10.0.0.2");
+        answer("10.0.0.2", db2, true);
+        probe(db2);
+        answer("10.0.0.2", db2, false);
+        replaceCluster();
+        assertThat(probe()).isEqualTo(Map.of("standby.db2", FAILED));
+        reader = newReader();
+        assertThat(probe()).isEqualTo(Map.of("standby.db2", FAILED));
+        assertThat(probe(new Client("db2", "10.0.0.9"))).isEqualTo(Map.of("standby.db2", 0.0));
+    }
+
+    @Test
+    void standbysThatAreStoppedOrFollowTheOldPrimaryHoldNoJobsOfANewCluster() {
+        Client stopped = new Client("db2", "10.0.0.2");
+        Client following = new Client("db3", "10.0.0.3");
+        answer("10.0.0.2", stopped, true);
+        answer("10.0.0.3", following, true);
+        probe(stopped, following);
+        poller.reports.remove(host("10.0.0.2"));
+        replaceCluster();
+        assertThat(probe()).isEmpty();
+    }
+
     /** {@code ForgetAfterSeconds} never forgot a standby while another one of the same name answered. */
     @Test
     void eachNamesakeIsRunningOnlyWhileItIsConnectedOrAnswers() {

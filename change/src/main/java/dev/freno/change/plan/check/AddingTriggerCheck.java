@@ -197,15 +197,19 @@ final class AddingTriggerCheck {
 
     /** Whether a table is the source of a query or a join, other than to fetch the trigger's own row. */
     private boolean queriesOtherRows(SqlTemplate sql, TableId table) {
+        return IntStream.range(0, sql.tokens.size()).anyMatch(i -> queriesOtherRows(sql, i, table));
+    }
+
+    boolean queriesOtherRows(SqlTemplate sql, int token, TableId table) {
+        int before = sql.tokenEquals(token - 1, ".") ? token - 3 : token - 1;
+        before -= sql.tokenEquals(before, "ONLY") ? 1 : 0;
+        if (!sql.isKeyword(before, Set.of("FROM", "JOIN", "USING")) && !sql.tokenEquals(before, ",")) {
+            return false;
+        }
         List<String> name = sql.of(table.name()).qualifiedNameAt(0);
-        return IntStream.range(0, sql.tokens.size()).anyMatch(i -> {
-            int before = sql.tokenEquals(i - 1, ".") ? i - 3 : i - 1;
-            before -= sql.tokenEquals(before, "ONLY") ? 1 : 0;
-            return nameAt(sql, i).equalsIgnoreCase(name.get(name.size() - 1))
-                    && !sql.tokenEquals(i + 1, ".")
-                    && (sql.isKeyword(before, Set.of("FROM", "JOIN", "USING")) || sql.tokenEquals(before, ","))
-                    && !(table.equals(effects.table()) && isFollowedByOwnKey(sql, i));
-        });
+        return nameAt(sql, token).equalsIgnoreCase(name.get(name.size() - 1))
+                && !sql.tokenEquals(token + 1, ".")
+                && !(table.equals(effects.table()) && isFollowedByOwnKey(sql, token));
     }
 
     private boolean isFollowedByOwnKey(SqlTemplate sql, int table) {
@@ -251,7 +255,7 @@ final class AddingTriggerCheck {
         return false;
     }
 
-    private List<String> findAggregates(SqlCode code) throws SQLException {
+    List<String> findAggregates(SqlCode code) throws SQLException {
         return catalog.routines(code.calls()).stream()
                 .filter(routine -> routine.kind() == Routine.Kind.AGGREGATE)
                 .map(Routine::name)

@@ -56,7 +56,9 @@ final class TriggerCheck {
                                 + " record intermediate totals");
             }
             if (syntax.isPostgres && trigger.kind() == Routine.Kind.OTHER_TRIGGER) {
-                new AddingTriggerCheck(catalog, effects, syntax, key).check(trigger);
+                AddingTriggerCheck additions = new AddingTriggerCheck(catalog, effects, syntax, key);
+                additions.check(trigger);
+                new OverwritingTriggerCheck(catalog, effects, syntax, additions, trigger).check();
             }
         }
     }

@@ -320,6 +320,66 @@ abstract class PostgresTriggerContract extends EffectsContract {
         assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT *, (SELECT sum(id) FROM history) FROM tally");
     }
 
+    /** Regression: the job ended with 0, and the trigger had left other values than with the plain statement. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "REFERENCING OLD TABLE gone | DECLARE c INT; BEGIN SELECT n INTO c FROM tally; UPDATE tally SET n = c + 1; END",
+                "REFERENCING OLD TABLE gone | DECLARE c INT := (SELECT n FROM tally); d INT; BEGIN d = c + 1; UPDATE tally SET n = d; END",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET n = (SELECT max(n) FROM tally) + 1",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET n = n + d.c FROM (SELECT max(id) c FROM gone) d",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET flag = NOT flag",
+                "REFERENCING OLD TABLE gone | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM gone; UPDATE tally SET n = c; END",
+                "REFERENCING OLD TABLE gone | DECLARE c INT; BEGIN SELECT max(id) INTO c FROM gone; UPDATE tally SET n = n + c; END",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET n = d.c FROM (SELECT count(*) c FROM gone) d",
+                "REFERENCING OLD TABLE gone | IF (SELECT count(*) FROM gone) > 50 THEN UPDATE tally SET flag = true; END IF",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET flag = true WHERE EXISTS (SELECT FROM orders WHERE id > 10)",
+                "FOR EACH ROW | UPDATE tally SET flag = true WHERE EXISTS (SELECT FROM orders WHERE id > 10)",
+                "FOR EACH ROW | IF EXISTS (SELECT FROM orders WHERE id > 10) THEN DELETE FROM tally; END IF",
+                "FOR EACH ROW | IF NOT EXISTS (SELECT FROM orders WHERE id > 10) THEN RETURN NULL; END IF; UPDATE tally SET flag = true",
+                "FOR EACH ROW | PERFORM FROM orders WHERE id > 10; IF FOUND THEN UPDATE tally SET flag = true; END IF",
+                "FOR EACH ROW | UPDATE tally SET n = greatest(n, (SELECT count(*) FROM orders))",
+                "FOR EACH ROW | UPDATE tally SET n = d.c FROM (SELECT count(*) c FROM orders WHERE id > 10 GROUP BY id > 10) d"
+            })
+    void triggerWhoseWriteNoLaterChunkCorrectsNeedsTheFlag(String firing, String body) throws SQLException {
+        createTallyAndTrigger(firing, body);
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "--allow-triggers");
+        assertThat(countRows("orders")).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "REFERENCING OLD TABLE gone | UPDATE tally SET flag = true",
+                "REFERENCING OLD TABLE gone | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM gone; IF c > 0 THEN UPDATE tally SET flag = true; END IF; END",
+                "REFERENCING OLD TABLE gone | DECLARE r RECORD; BEGIN FOR r IN SELECT 1 AS k, count(*) AS c FROM gone LOOP UPDATE tally SET n = n + r.c WHERE id = r.k; END LOOP; END",
+                "REFERENCING OLD TABLE gone | UPDATE tally t SET n = d.c FROM (SELECT count(o.id) c FROM (SELECT DISTINCT 1 FROM gone) g LEFT JOIN orders o ON true) d",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET n = n - d.c FROM (SELECT coalesce(sum(id), 0) c FROM gone) d",
+                "FOR EACH ROW | UPDATE tally SET (n, flag) = (SELECT count(*), max(id) > 0 FROM orders)",
+                "FOR EACH ROW | UPDATE tally SET flag = NOT EXISTS (SELECT FROM orders WHERE id > 10)",
+                "FOR EACH ROW | UPDATE tally SET flag = true WHERE NOT EXISTS (SELECT FROM orders WHERE id > 10)",
+                "FOR EACH ROW | IF EXISTS (SELECT FROM orders WHERE id > 10) THEN RETURN NULL; END IF; DELETE FROM tally",
+                "FOR EACH ROW | IF EXISTS (SELECT FROM orders WHERE id > 10) THEN UPDATE tally SET n = 1; ELSE UPDATE tally SET n = 2; END IF",
+                "FOR EACH ROW | PERFORM FROM orders WHERE id > 10; IF NOT FOUND THEN DELETE FROM tally; END IF",
+                "FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders WHERE id > 10; IF c = 0 THEN DELETE FROM tally; END IF; END",
+                "FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; UPDATE tally SET n = c WHERE n <> c; END",
+                "FOR EACH ROW | INSERT INTO tally SELECT 1, count(*) FROM orders WHERE id > 10 ON CONFLICT (id) DO UPDATE SET n = excluded.n"
+            })
+    void triggerWhoseWriteIsRightAfterTheLastChunkRuns(String firing, String body) throws SQLException {
+        createTallyAndTrigger(firing, body);
+
+        assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT * FROM tally");
+    }
+
+    private void createTallyAndTrigger(String firing, String body) throws SQLException {
+        execute("CREATE TABLE tally (id INT UNIQUE, n INT, flag BOOL)", "INSERT INTO tally VALUES (1, 7, false)");
+        createTrigger("AFTER DELETE ON orders " + firing, body);
+    }
+
     /** Regression: freno refused the audit trigger of PostgreSQL's manual because of its branch for inserts. */
     @Test
     void functionThatCopiesTheTransitionTableOfEachEventRuns() throws SQLException {

@@ -1,0 +1,368 @@
+package dev.freno.change.plan.check;
+
+import static dev.freno.change.plan.check.EmbeddedAssignment.nameAt;
+
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.Catalog.TriggerEvent;
+import dev.freno.change.catalog.Routine;
+import dev.freno.change.catalog.TableId;
+import dev.freno.change.plan.check.TriggerBody.Branches;
+import dev.freno.change.plan.check.TriggerBody.Use;
+import dev.freno.change.plan.effects.ExpressionEffects;
+import dev.freno.change.plan.effects.ExpressionEffects.IndirectRead;
+import dev.freno.change.plan.effects.JobEffects;
+import dev.freno.change.plan.effects.Names;
+import dev.freno.change.plan.effects.SqlCode;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Refuses a PostgreSQL trigger that can store a value in an early chunk which no later chunk corrects.
+ *
+ * <p>The check follows each value that depends on the chunks, and accepts only the uses that are known to be harmless. For
+ * example, {@code SET n = (SELECT count(*) FROM posts …)} is right after the last chunk. In contrast,
+ * {@code SET flag = true WHERE EXISTS (SELECT FROM posts …)} sees the posts that later chunks delete, and the flag stays.
+ */
+final class OverwritingTriggerCheck {
+    /** What it means if a condition holds. */
+    private enum Test {
+        ROWS_EXIST,
+        NO_ROW_EXISTS,
+        OTHER;
+
+        Test negate() {
+            return switch (this) {
+                case ROWS_EXIST -> NO_ROW_EXISTS;
+                case NO_ROW_EXISTS -> ROWS_EXIST;
+                case OTHER -> OTHER;
+            };
+        }
+    }
+
+    private final Catalog catalog;
+    private final JobEffects effects;
+    private final SqlTokenizer syntax;
+    private final AddingTriggerCheck queries;
+    private final Routine trigger;
+    private final ExpressionEffects code;
+    private final Set<String> writingRoutines;
+    private final Set<String> aggregates = new HashSet<>();
+
+    OverwritingTriggerCheck(
+            Catalog catalog, JobEffects effects, SqlTokenizer syntax, AddingTriggerCheck queries, Routine trigger)
+            throws SQLException {
+        this.catalog = catalog;
+        this.effects = effects;
+        this.syntax = syntax;
+        this.queries = queries;
+        this.trigger = trigger;
+        this.code = ExpressionEffects.ofRoutine(catalog, syntax, trigger);
+        this.writingRoutines = code.writingRoutines().stream()
+                .filter(routine -> routine.kind() == Routine.Kind.FUNCTION)
+                .map(routine -> Names.normalize(routine.name()))
+                .collect(Collectors.toSet());
+        for (Routine routine : code.calledRoutines()) {
+            SqlCode body = SqlCode.ofBody(syntax, routine.source());
+            if (body != null && !code.writingRoutines().isEmpty()) {
+                aggregates.addAll(queries.findAggregates(body));
+            }
+        }
+    }
+
+    void check() throws SQLException {
+        if (code.writingRoutines().isEmpty()) {
+            return;
+        }
+        for (Routine routine : code.calledRoutines()) {
+            SqlCode source = SqlCode.ofBody(syntax, routine.source());
+            if (source == null) {
+                continue;
+            }
+            TriggerBody body = new TriggerBody(source, writingRoutines);
+            for (IndirectRead read : code.reads()) {
+                if (effects.statementChanges(read) && !isCorrectedByLastChunk(source, body, read.table())) {
+                    throw refusal(
+                            "writes depending on rows of " + read.table().displayName() + " that later chunks change");
+                }
+            }
+            if (trigger.firing().isPerStatement() && (buildsOnOwnResult(source, body) || usesTotalOfChunk(body))) {
+                throw refusal("runs once for each statement, and what it writes depends on the number or size of"
+                        + " the statements");
+            }
+        }
+    }
+
+    private RefusedException refusal(String cause) {
+        return new RefusedException(
+                Reason.NEEDS_ALL_ROWS,
+                "the trigger " + trigger.name() + " " + cause
+                        + ". In chunks, it may leave other values than with the plain statement");
+    }
+
+    private boolean isCorrectedByLastChunk(SqlCode source, TriggerBody body, TableId table) throws SQLException {
+        Set<String> readers = findReadingFunctions(table);
+        Predicate<Use> readsTable = use -> queriesChangedRows(use, table)
+                || (readers.contains(nameAt(use.sql(), use.token()))
+                        && use.sql().tokenEquals(use.token() + 1, "("));
+        for (Use use : body.follow(readsTable)) {
+            boolean isHarmless = body.isInCondition(use)
+                    ? isHarmlessCondition(use, body.findBranches(use), table)
+                    : !body.isInWrite(use) || isRebuilt(use, source) || isHarmlessOperand(use, table);
+            if (!isHarmless) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the lower-case names of the called functions that only read, and that read what the job changes in a table. */
+    private Set<String> findReadingFunctions(TableId table) throws SQLException {
+        Set<String> names = new HashSet<>();
+        for (Routine routine : code.calledRoutines()) {
+            if (routine.source() != null
+                    && !code.writingRoutines().contains(routine)
+                    && ExpressionEffects.ofRoutine(catalog, syntax, routine).reads().stream()
+                            .anyMatch(read -> read.table().equals(table) && effects.statementChanges(read))) {
+                names.add(Names.normalize(routine.name()));
+            }
+        }
+        return names;
+    }
+
+    private boolean queriesChangedRows(Use use, TableId table) {
+        SqlTemplate sql = use.sql();
+        int query = sql.enclosingQueryStart(use.token());
+        boolean isDeleted = sql.tokenEquals(query, "DELETE") && use.token() < sql.findKeyword(query, "USING", "WHERE");
+        if (isDeleted || sql.tokenEquals(use.token() + 1, "=") || !queries.queriesOtherRows(sql, use.token(), table)) {
+            return false;
+        }
+        SqlCode text = findQueryAround(use);
+        boolean readsAllColumns = text.selectsAllColumns() || text.words().contains("natural");
+        return effects.statementChanges(new IndirectRead(table, readsAllColumns ? null : text.words()));
+    }
+
+    private static SqlCode findQueryAround(Use use) {
+        int start = Math.max(0, use.sql().enclosingQueryStart(use.token()));
+        return new SqlCode(use.sql().of(use.sql().textOfTokenRange(start, findEndOfQuery(use, start))));
+    }
+
+    /** Returns the lower-case words from a place to the end of the query around it. */
+    private static Set<String> findWordsAfter(Use use) {
+        int start = Math.max(0, use.sql().enclosingQueryStart(use.token()));
+        return IntStream.range(use.token(), findEndOfQuery(use, start))
+                .mapToObj(i -> nameAt(use.sql(), i))
+                .collect(Collectors.toSet());
+    }
+
+    private static int findEndOfQuery(Use use, int start) {
+        int open = use.sql().tokens.get(start).group();
+        return open < 0 ? use.sql().tokens.size() : use.sql().findClosingParenthesis(open);
+    }
+
+    /** If both branches write the same columns, the last chunk decides. */
+    private boolean isHarmlessCondition(Use use, Branches branches, TableId table) {
+        if (use.sql().tokenEquals(0, "FOR")) {
+            return branches.ifTrue().isEmpty() || yieldsSameRows(use, table);
+        }
+        Test test = findTest(use);
+        return branches.ifTrue().equals(branches.ifFalse())
+                || isComparedWithStoredValue(use)
+                || ((branches.ifTrue().isEmpty() || staysTrue(test, table))
+                        && (branches.ifFalse().isEmpty() || staysTrue(test.negate(), table)));
+    }
+
+    /** Whether the body both deletes from and inserts into each table that a statement writes. */
+    private static boolean isRebuilt(Use use, SqlCode source) {
+        List<SqlCode.Change> written = new SqlCode(use.sql()).changes();
+        return !written.isEmpty()
+                && written.stream()
+                        .allMatch(write -> source.changes().stream()
+                                .filter(change -> change.table().equals(write.table()))
+                                .map(SqlCode.Change::event)
+                                .toList()
+                                .containsAll(List.of(TriggerEvent.DELETE, TriggerEvent.INSERT)));
+    }
+
+    private boolean isHarmlessOperand(Use use, TableId table) {
+        EmbeddedAssignment assignment = use.findAssignment();
+        if (assignment != null) {
+            return !assignment.readsOldValue() || staysTrue(findTest(use), table) || isJsonMerge(assignment);
+        }
+        SqlTemplate sql = use.sql();
+        if (use.token() > sql.findKeyword(0, "WHERE") || findTest(use) != Test.OTHER) {
+            boolean isUpsertedValue = sql.findKeyword(0, "DO") < sql.tokens.size()
+                    && use.token() < sql.findKeyword(0, "FROM", "WHERE")
+                    && !sql.containsKeyword(Set.of("NOTHING"));
+            return isUpsertedValue || staysTrue(findTest(use), table) || isComparedWithStoredValue(use);
+        }
+        return !sql.containsKeyword(Set.of("NOTHING")) && yieldsSameRows(use, table);
+    }
+
+    /** Whether a query computes a value for each key, even for a key whose last row the job has removed. */
+    private boolean yieldsSameRows(Use use, TableId table) {
+        SqlTemplate sql = use.sql();
+        if (use.origin() != null || sql.tokenEquals(use.token() + 1, "(")) {
+            return true;
+        }
+        int join = sql.tokenEquals(use.token() - 1, ".") ? use.token() - 3 : use.token() - 1;
+        SqlCode query = findQueryAround(use);
+        return sql.isKeyword(join - 1, Set.of("LEFT", "OUTER"))
+                || (!Collections.disjoint(query.words(), aggregates)
+                        && !query.sql().containsKeyword(Set.of("GROUP", "HAVING")))
+                || !effects.statementChanges(new IndirectRead(table, findWordsAfter(use)));
+    }
+
+    /** Once a job that only deletes has removed the last matching row, no later chunk brings one back. */
+    private boolean staysTrue(Test test, TableId table) {
+        return test == Test.NO_ROW_EXISTS
+                && effects.writes().stream()
+                        .filter(write -> write.mayChange(table))
+                        .filter(write ->
+                                write.isDirect() || !write.cause().foreignKeys().isEmpty())
+                        .allMatch(write -> write.event() == TriggerEvent.DELETE);
+    }
+
+    /** Finds {@code n IS DISTINCT FROM recount}, which only saves a write that would change nothing. */
+    private static boolean isComparedWithStoredValue(Use use) {
+        int first = use.origin() == null ? findOpeningOfQuery(use) : use.token();
+        return textBefore(use.sql(), first).matches(".*[A-Za-z_\"] (IS DISTINCT FROM|< ?>|! ?=)");
+    }
+
+    private static int findOpeningOfQuery(Use use) {
+        int query = use.sql().enclosingQueryStart(use.token());
+        return query < 0 ? -1 : use.sql().tokens.get(query).group();
+    }
+
+    private static String textBefore(SqlTemplate sql, int token) {
+        return " " + String.join(" ", sql.normalizedTokens(0, Math.max(0, token)));
+    }
+
+    private static Test findTest(Use use) {
+        SqlTemplate sql = use.sql();
+        int first = use.origin() == null ? findOpeningOfQuery(use) : use.token();
+        if (first < 0) {
+            return Test.OTHER;
+        }
+        int last = use.origin() == null ? sql.findClosingParenthesis(first) : first;
+        String after = String.join(" ", sql.normalizedTokens(last + 1, sql.tokens.size())) + " ";
+        Test test = Test.OTHER;
+        if (sql.isKeyword(first - 1, Set.of("EXISTS", "IN"))
+                || sql.tokenEquals(first, "FOUND")
+                || after.matches("(?s)((> ?|< ?> ?|! ?= ?)0|IS NOT NULL) .*")) {
+            test = Test.ROWS_EXIST;
+        } else if (after.matches("(?s)(= 0|IS NULL) .*")) {
+            test = Test.NO_ROW_EXISTS;
+        }
+        for (int i = first; i >= 0; i = sql.tokens.get(i).group()) {
+            int operator = sql.isKeyword(i - 1, Set.of("EXISTS", "IN")) ? i - 1 : i;
+            test = sql.tokenEquals(operator - 1, "NOT") ? test.negate() : test;
+        }
+        return test;
+    }
+
+    /** Whether a statement trigger computes a column from its own earlier value, other than by adding an amount. */
+    private boolean buildsOnOwnResult(SqlCode source, TriggerBody body) {
+        Set<String> columns = body.findAssignedColumns();
+        Set<String> tables =
+                source.changes().stream().map(change -> change.table().name()).collect(Collectors.toSet());
+        Predicate<Use> readsOwnResult = use -> {
+            SqlTemplate sql = use.sql();
+            int query = sql.enclosingQueryStart(use.token());
+            if (sql.isKeyword(use.token(), Set.of("RETURNING"))) {
+                return !Collections.disjoint(findWordsAfter(use), columns);
+            }
+            return tables.contains(nameAt(sql, use.token()))
+                    && sql.tokenEquals(query, "SELECT")
+                    && !sql.tokenEquals(use.token() + 1, ".")
+                    && (findQueryAround(use).selectsAllColumns()
+                            || !Collections.disjoint(findQueryAround(use).words(), columns));
+        };
+        boolean usesOwnResult = !columns.isEmpty()
+                && body.follow(readsOwnResult).stream()
+                        .anyMatch(use -> use.origin() != null ? body.affectsWrite(use) : use.findAssignment() != null);
+        return usesOwnResult
+                || source.sql().splitStatements().stream()
+                        .flatMap(statement -> EmbeddedAssignment.findAll(statement).stream())
+                        .anyMatch(OverwritingTriggerCheck::changesEachTime);
+    }
+
+    /** Finds {@code flag = NOT flag} and {@code array_append(runs, …)}. {@link AddingTriggerCheck} judges the increments. */
+    private static boolean changesEachTime(EmbeddedAssignment assignment) {
+        SqlCode value = assignment.value();
+        if (value.words().contains("nextval")) {
+            return true;
+        }
+        boolean isIdempotent = value.sql().isKeyword(1, Set.of("GREATEST", "LEAST", "COALESCE"))
+                || IntStream.of(assignment.column() + 3, assignment.column() + 5)
+                        .anyMatch(i -> assignment.statement().isKeyword(i, Set.of("OR", "AND")))
+                || isJsonMerge(assignment);
+        return assignment.readsOldValue() && !assignment.accumulates() && !isIdempotent;
+    }
+
+    private static boolean isJsonMerge(EmbeddedAssignment assignment) {
+        return assignment.value().sql().toString().matches("(?is).*(json|\\{).*");
+    }
+
+    /** Whether a write depends on an aggregate of a transition table, other than in a way that adds up over the chunks. */
+    private boolean usesTotalOfChunk(TriggerBody body) {
+        Predicate<Use> isTotal = use -> {
+            SqlTemplate sql = use.sql();
+            return aggregates.contains(nameAt(sql, use.token()))
+                    && !nameAt(sql, use.token()).equals("array_agg")
+                    && sql.tokenEquals(use.token() + 1, "(")
+                    && !Collections.disjoint(
+                            findWordsAfter(use), trigger.firing().transitionTables())
+                    && !isRecount(use);
+        };
+        return body.follow(isTotal).stream().anyMatch(use -> body.affectsWrite(use) && !addsUp(use, body));
+    }
+
+    /** A query that also reads a table which the job changes takes only its keys from the transition table. */
+    private boolean isRecount(Use aggregate) {
+        return code.reads().stream()
+                .filter(effects::statementChanges)
+                .anyMatch(read -> IntStream.range(
+                                aggregate.token(), aggregate.sql().tokens.size())
+                        .anyMatch(i -> queries.queriesOtherRows(aggregate.sql(), i, read.table())));
+    }
+
+    private static boolean addsUp(Use use, TriggerBody body) {
+        if (findTest(use) != Test.OTHER) {
+            return true;
+        }
+        if (body.isInCondition(use)) {
+            return use.sql().tokenEquals(0, "FOR");
+        }
+        EmbeddedAssignment assignment = use.findAssignment();
+        if (assignment != null) {
+            return combines(assignment, use.query());
+        }
+        SqlTemplate sql = use.sql();
+        List<EmbeddedAssignment> assignments = EmbeddedAssignment.findAll(sql);
+        boolean isCombined = assignments.stream().anyMatch(other -> combines(other, use.query()));
+        if (sql.containsKeyword(Set.of("CONFLICT"))) {
+            return isCombined;
+        }
+        // A subquery after FROM provides amounts, and the record of a loop also provides keys.
+        return use.origin() == null
+                ? use.token() < sql.findKeyword(0, "WHERE") && (isCombined || assignments.isEmpty())
+                : sql.tokenEquals(use.token() + 1, ".");
+    }
+
+    /** Whether an assignment adds a count or a sum to its column, or merges another aggregate, as {@code greatest} does. */
+    private static boolean combines(EmbeddedAssignment assignment, Use total) {
+        boolean isAdditive = total.sql().isKeyword(total.token(), Set.of("COUNT", "SUM"))
+                && !total.sql().tokenEquals(total.token() + 2, "DISTINCT");
+        return assignment.readsOldValue() && assignment.accumulates() == isAdditive;
+    }
+}

@@ -1,0 +1,210 @@
+package dev.freno.change.plan.check;
+
+import static dev.freno.change.plan.check.EmbeddedAssignment.nameAt;
+
+import dev.freno.change.plan.effects.SqlCode;
+import dev.freno.change.syntax.SqlTemplate;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the result of a query through the variables of a PL/pgSQL body, to the writes that it affects. */
+final class TriggerBody {
+    private static final Set<String> WORDS_WITHOUT_OPERAND = Set.of("DECLARE", "BEGIN", "ELSE", "LOOP", "EXCEPTION");
+    private static final Set<String> WORDS_BEFORE_CONDITION =
+            Set.of("IF", "ELSIF", "ELSEIF", "CASE", "WHEN", "WHILE", "FOR", "FOREACH");
+
+    /**
+     * A statement, or the condition of an {@code IF} or a loop.
+     *
+     * @param depth the number of conditions and loops around the step
+     */
+    private record Step(SqlTemplate sql, int depth) {
+        boolean isCondition() {
+            return sql.isKeyword(0, WORDS_BEFORE_CONDITION);
+        }
+    }
+
+    /**
+     * A place at which the body uses a value.
+     *
+     * @param sql the statement or condition
+     * @param origin the place at which the value was queried; null if that is this place
+     */
+    record Use(
+            SqlTemplate sql, int token, int step, @Nullable Use origin) {
+        Use query() {
+            return origin == null ? this : origin;
+        }
+
+        /** Returns the assignment after {@code SET} in whose value this place is; null if there is none. */
+        @Nullable EmbeddedAssignment findAssignment() {
+            return EmbeddedAssignment.findAll(sql).stream()
+                    .filter(assignment -> assignment.column() < token && token < assignment.end())
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    /** The tables and columns that a body writes if a condition holds, and those that it writes otherwise. */
+    record Branches(Set<String> ifTrue, Set<String> ifFalse) {}
+
+    private final List<Step> steps = new ArrayList<>();
+    private final Set<String> writingRoutines;
+
+    /** Takes the lower-case names of the routines whose call counts as a write. */
+    TriggerBody(SqlCode body, Set<String> writingRoutines) {
+        this.writingRoutines = writingRoutines;
+        int depth = 0;
+        for (SqlTemplate statement : body.sql().splitStatements()) {
+            int start = 0;
+            while (start < statement.tokens.size()) {
+                int end = findEndOfStep(statement, start);
+                SqlTemplate sql = statement.of(statement.textOfTokenRange(start, end));
+                boolean closes = sql.tokenEquals(0, "END") && sql.isKeyword(1, Set.of("IF", "LOOP", "CASE"));
+                boolean continues = sql.isKeyword(0, Set.of("ELSE", "ELSIF", "ELSEIF", "WHEN"));
+                depth -= closes ? 1 : 0;
+                steps.add(new Step(sql, continues ? depth - 1 : depth));
+                depth += sql.isKeyword(0, Set.of("IF", "CASE", "WHILE", "FOR", "FOREACH", "LOOP")) ? 1 : 0;
+                start = end;
+            }
+        }
+    }
+
+    private static int findEndOfStep(SqlTemplate statement, int start) {
+        if (statement.isKeyword(start, WORDS_WITHOUT_OPERAND)) {
+            return start + 1;
+        }
+        int size = statement.tokens.size();
+        return statement.isKeyword(start, WORDS_BEFORE_CONDITION)
+                ? Math.min(size, statement.findKeyword(start, "THEN", "LOOP") + 1)
+                : size;
+    }
+
+    /** Returns the places that begin a value, and the later places that read it from a variable. */
+    List<Use> follow(Predicate<Use> beginsValue) {
+        List<Use> uses = new ArrayList<>();
+        for (int step = 0; step < steps.size(); step++) {
+            SqlTemplate sql = steps.get(step).sql();
+            List<Use> earlier = List.copyOf(uses);
+            for (int token = 0; token < sql.tokens.size(); token++) {
+                Use place = new Use(sql, token, step, null);
+                if (beginsValue.test(place)) {
+                    uses.add(place);
+                    continue;
+                }
+                earlier.stream()
+                        .filter(source -> readsVariable(place, source))
+                        .map(Use::query)
+                        .distinct()
+                        .forEach(query -> uses.add(new Use(sql, place.token(), place.step(), query)));
+            }
+        }
+        return uses;
+    }
+
+    private static boolean readsVariable(Use place, Use source) {
+        SqlTemplate sql = place.sql();
+        String name = nameAt(sql, place.token());
+        if (name.isEmpty() || sql.tokenEquals(place.token() - 1, ".") || sql.tokenEquals(place.token() + 1, "(")) {
+            return false;
+        }
+        if (name.equals("found")) {
+            return place.step() == source.step() + 1;
+        }
+        return place.token() > 0
+                && !sql.assignedColumnIndexes().contains(place.token())
+                && findAssignedVariables(source.sql()).contains(name);
+    }
+
+    private static Set<String> findAssignedVariables(SqlTemplate sql) {
+        if (sql.isKeyword(0, Set.of("FOR", "FOREACH"))) {
+            return findNamesInList(sql, 1);
+        }
+        if (sql.isKeyword(0, Set.of("SELECT", "WITH", "INSERT", "UPDATE", "DELETE"))) {
+            int into = sql.findKeyword(0, "INTO");
+            into = sql.tokenEquals(into - 1, "INSERT") ? sql.findKeyword(into + 1, "INTO") : into;
+            return findNamesInList(sql, sql.tokenEquals(into + 1, "STRICT") ? into + 2 : into + 1);
+        }
+        // An assignment and a declaration begin with their variable.
+        boolean isOtherCommand = sql.isKeyword(0, WORDS_BEFORE_CONDITION)
+                || sql.isKeyword(0, Set.of("PERFORM", "RAISE", "RETURN", "NEW", "OLD"));
+        return isOtherCommand ? Set.of() : Set.of(nameAt(sql, 0));
+    }
+
+    private static Set<String> findNamesInList(SqlTemplate sql, int first) {
+        Set<String> names = new HashSet<>();
+        for (int i = first; i < sql.tokens.size() && (i == first || sql.tokenEquals(i - 1, ",")); i += 2) {
+            names.add(nameAt(sql, i));
+        }
+        return names;
+    }
+
+    boolean isInCondition(Use use) {
+        return steps.get(use.step()).isCondition();
+    }
+
+    boolean isInWrite(Use use) {
+        return !isInCondition(use) && !findWrites(use.step(), use.step() + 1).isEmpty();
+    }
+
+    /** Returns what depends on the condition around a place. After {@code IF … THEN RETURN}, the rest of the body does. */
+    Branches findBranches(Use condition) {
+        int depth = steps.get(condition.step()).depth();
+        int otherwise = findStep(condition.step() + 1, step -> step.depth() <= depth);
+        int end =
+                findStep(otherwise, step -> step.depth() <= depth && step.sql().tokenEquals(0, "END"));
+        Set<String> ifTrue = findWrites(condition.step() + 1, otherwise);
+        Set<String> ifFalse = findWrites(otherwise, end);
+        if (leavesEarly(condition.step() + 1, otherwise)) {
+            ifFalse.addAll(findWrites(end, steps.size()));
+        }
+        if (leavesEarly(otherwise, end)) {
+            ifTrue.addAll(findWrites(end, steps.size()));
+        }
+        return new Branches(ifTrue, ifFalse);
+    }
+
+    private int findStep(int from, Predicate<Step> test) {
+        return IntStream.range(from, steps.size())
+                .filter(i -> test.test(steps.get(i)))
+                .findFirst()
+                .orElse(steps.size());
+    }
+
+    private boolean leavesEarly(int from, int to) {
+        return findStep(from, step -> step.sql().isKeyword(0, Set.of("RETURN", "EXIT", "CONTINUE"))) < to;
+    }
+
+    private Set<String> findWrites(int from, int to) {
+        Set<String> writes = new HashSet<>();
+        for (Step step : steps.subList(from, to)) {
+            SqlCode code = new SqlCode(step.sql());
+            code.changes().forEach(change -> writes.add(change.table() + " " + change.columns()));
+            code.words().stream().filter(writingRoutines::contains).forEach(writes::add);
+        }
+        return writes;
+    }
+
+    /** Returns the lower-case names of the columns that stand after {@code SET}. */
+    Set<String> findAssignedColumns() {
+        return steps.stream()
+                .flatMap(step -> EmbeddedAssignment.findAll(step.sql()).stream())
+                .map(assignment -> nameAt(assignment.statement(), assignment.column()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether a write depends on a place, as its operand or as its condition. */
+    boolean affectsWrite(Use use) {
+        if (!isInCondition(use)) {
+            return isInWrite(use);
+        }
+        Branches branches = findBranches(use);
+        return !branches.ifTrue().isEmpty() || !branches.ifFalse().isEmpty();
+    }
+}

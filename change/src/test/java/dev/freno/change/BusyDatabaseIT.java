@@ -150,6 +150,31 @@ class BusyDatabaseIT extends BusyDatabaseContract implements StrictModeContract 
                 .withMessageContaining("cannot roll back");
     }
 
+    /** Regression: freno took a key for unique across attempts, unless the first column generated it. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "extra INT AUTO_INCREMENT, PRIMARY KEY (extra) | NULL",
+                "extra DATETIME(6), PRIMARY KEY (n, extra) | NOW(6)"
+            })
+    void moveToAMyIsamTableNeedsAKeyThatIsTheSameInEachAttempt(String definition, String value) throws SQLException {
+        executeSql("CREATE TABLE archive (n INT NOT NULL, " + definition + ") ENGINE=MyISAM");
+        ChangeTask move = new ChangeTask.Statements(
+                null,
+                List.of(
+                        "INSERT INTO archive SELECT n, " + value + " FROM numbers WHERE {chunk}",
+                        "DELETE FROM numbers WHERE {chunk}"));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> runToEnd(createJob(move)))
+                .withMessageContaining("cannot roll back");
+
+        executeSql("ALTER TABLE archive ADD UNIQUE (n)");
+        runToEnd(createJob(move));
+        assertThat(countRows("archive")).isEqualTo(1_000);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"InnoDB", "MyISAM"})
     void moveToAMyIsamTableWithAUniqueKeyRuns(String source) throws SQLException {

@@ -6,12 +6,16 @@ import dev.freno.change.plan.effects.Names;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.syntax.Name;
 import dev.freno.change.syntax.QueryBody.Select;
+import dev.freno.change.syntax.QueryBody.SelectItem;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.table.UniqueKeyFinder;
 import dev.freno.change.task.ParsedJob;
 import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * first rows changed, and neither the checkpoint nor the rows would show which.
  */
 final class RollbackCheck {
+    /** Matches a value for which {@code AUTO_INCREMENT} generates a key, and a call such as {@code NOW()} or {@code UUID()}. */
+    private static final Pattern NEW_IN_EACH_ATTEMPT =
+            Pattern.compile("(?is)NULL|0|CURRENT_(TIMESTAMP|TIME|DATE)|.*\\w\\(\\d?\\).*");
+
     private RollbackCheck() {}
 
     static void check(Planning planning, ChangePlan plan) throws SQLException {
@@ -75,15 +83,24 @@ final class RollbackCheck {
 
     private static boolean fillsUniqueKey(Planning planning, SqlStatement.Insert copy, String target)
             throws SQLException {
-        // For INSERT INTO archive SELECT NULL, …, the server generates another key in each attempt.
+        List<String> columns = copy.columns().isEmpty()
+                ? planning.dialect().writableColumns(planning.connection(), target)
+                : copy.columns().stream().map(Name::last).toList();
+        Set<String> filled = new HashSet<>(Names.normalize(columns));
         Select select = copy.source().select();
-        if (select != null && select.items().get(0).value().text().matches("(?i)NULL|0")) {
-            return false;
+        List<SelectItem> items = select == null ? List.of() : select.items();
+        boolean isAfterStar = false;
+        for (int i = 0; i < items.size(); i++) {
+            isAfterStar |= items.get(i).isStar();
+            int column = isAfterStar ? columns.size() - items.size() + i : i;
+            if (column >= 0
+                    && column < columns.size()
+                    && NEW_IN_EACH_ATTEMPT.matcher(items.get(i).value().text()).matches()) {
+                filled.remove(Names.normalize(columns.get(column)));
+            }
         }
-        Set<String> filled =
-                Names.normalize(copy.columns().stream().map(Name::last).toList());
         return UniqueKeyFinder.findAll(planning.connection(), planning.dialect(), target).stream()
-                .anyMatch(key -> filled.isEmpty() || filled.containsAll(Names.normalize(key)));
+                .anyMatch(key -> filled.containsAll(Names.normalize(key)));
     }
 
     private static RefusedException refuseMove(String quotedTable, String engine, String harm, String furtherTable) {

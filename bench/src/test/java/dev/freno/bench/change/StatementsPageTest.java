@@ -82,8 +82,8 @@ class StatementsPageTest {
                     An `INSERT … SELECT` that is directly followed by a `DELETE` is a move, if both spell the table and the condition in the same
                     way, and have no join. Each chunk copies and deletes its rows in one transaction.
 
-                    freno refuses a move with `ON DELETE CASCADE`, unless the `INSERT` only adds up sums, or writes tombstones: the key, and up
-                    to three more columns if that omits half of the table's columns. **The child rows then get no copy.**
+                    freno refuses a move with `ON DELETE CASCADE`, unless the `INSERT` only adds up sums, or writes tombstones. A tombstone has the key and at most
+                    three more columns, and then omits at least half of the columns. **The child rows then get no copy.**
                     """,
                     "INSERT INTO copies SELECT * FROM orders WHERE state = 'old'; DELETE FROM orders WHERE state = 'old'",
                     "WITH gone AS (DELETE FROM orders WHERE state = 'old' RETURNING *) INSERT INTO copies SELECT * FROM gone"),

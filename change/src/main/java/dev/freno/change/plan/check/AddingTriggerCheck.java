@@ -240,6 +240,12 @@ final class AddingTriggerCheck {
             }
         }
         SqlTemplate sql = statement.sql();
+        // Without a count or a sum, a group adds its amount in each chunk that has one of its rows.
+        if (sql.containsKeyword(WORDS_THAT_COMBINE_ROWS)
+                && readsTransitionTable(statement, trigger)
+                && Collections.disjoint(statement.words(), ADDITIVE_AGGREGATES)) {
+            return false;
+        }
         return IntStream.range(0, sql.tokens.size())
                 .noneMatch(i -> ADDITIVE_AGGREGATES.contains(nameAt(sql, i)) && sql.tokenEquals(i + 2, "DISTINCT"));
     }

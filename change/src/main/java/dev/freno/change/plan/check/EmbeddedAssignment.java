@@ -3,6 +3,7 @@ package dev.freno.change.plan.check;
 import dev.freno.change.plan.effects.SqlCode;
 import dev.freno.change.syntax.SqlTemplate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -77,9 +78,30 @@ record EmbeddedAssignment(SqlTemplate statement, int column, int end) {
         return valueTokens().anyMatch(this::isOldValue);
     }
 
-    /** In {@code total = (SELECT sum(total) FROM orders) + o.total}, both names belong to other tables. */
+    /** Finds {@code previous = n, n = n + d}. In contrast, {@code twice = 2 * (n + d)} is computed from the new value. */
+    boolean keepsReplacedValue() {
+        return findAll(statement).stream()
+                .filter(other -> other.column != column && other.group() == group())
+                .filter(other -> Collections.indexOfSubList(normalizedValue(), other.normalizedValue()) < 0)
+                .anyMatch(other -> valueTokens().anyMatch(token -> isOldValueOf(other.column, token)));
+    }
+
+    private int group() {
+        return statement.tokens.get(column).group();
+    }
+
+    /** Returns the tokens after the equals sign. */
+    private List<String> normalizedValue() {
+        return statement.normalizedTokens(column + 2, end);
+    }
+
     private boolean isOldValue(int token) {
-        if (!isColumnOrVariable(token) || !nameAt(statement, token).equals(nameAt(statement, column))) {
+        return isOldValueOf(column, token);
+    }
+
+    /** In {@code total = (SELECT sum(total) FROM orders) + o.total}, both names belong to other tables. */
+    private boolean isOldValueOf(int assigned, int token) {
+        if (!isColumnOrVariable(token) || !nameAt(statement, token).equals(nameAt(statement, assigned))) {
             return false;
         }
         return statement.tokenEquals(token - 1, ".")

@@ -18,6 +18,7 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.SqlTokenizer;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -111,7 +112,9 @@ final class OverwritingTriggerCheck {
 
     private boolean isCorrectedByLastChunk(SqlCode source, TriggerBody body, TableId table) throws SQLException {
         Set<String> readers = findReadingFunctions(table);
+        List<TableId> views = findReadingViews(table);
         Predicate<Use> readsTable = use -> queriesChangedRows(use, table)
+                || views.stream().anyMatch(view -> queries.queriesOtherRows(use.sql(), use.token(), view))
                 || (readers.contains(nameAt(use.sql(), use.token()))
                         && use.sql().tokenEquals(use.token() + 1, "("));
         for (Use use : body.follow(readsTable)) {
@@ -137,6 +140,16 @@ final class OverwritingTriggerCheck {
             }
         }
         return names;
+    }
+
+    private List<TableId> findReadingViews(TableId table) throws SQLException {
+        List<TableId> views = new ArrayList<>();
+        for (TableId view : code.viewDefinitions().keySet()) {
+            if (ExpressionEffects.behind(catalog, syntax, view).mayRead(table)) {
+                views.add(view);
+            }
+        }
+        return views;
     }
 
     private boolean queriesChangedRows(Use use, TableId table) {
@@ -299,7 +312,7 @@ final class OverwritingTriggerCheck {
     /** Finds {@code flag = NOT flag} and {@code array_append(runs, …)}. {@link AddingTriggerCheck} judges the increments. */
     private static boolean changesEachTime(EmbeddedAssignment assignment) {
         SqlCode value = assignment.value();
-        if (value.words().contains("nextval")) {
+        if (value.words().contains("nextval") || assignment.keepsReplacedValue()) {
             return true;
         }
         boolean isIdempotent = value.sql().isKeyword(1, Set.of("GREATEST", "LEAST", "COALESCE"))

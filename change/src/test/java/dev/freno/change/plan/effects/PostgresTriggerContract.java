@@ -329,6 +329,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "REFERENCING OLD TABLE gone | DECLARE c INT := (SELECT n FROM tally); d INT; BEGIN d = c + 1; UPDATE tally SET n = d; END",
                 "REFERENCING OLD TABLE gone | UPDATE tally SET n = (SELECT max(n) FROM tally) + 1",
                 "REFERENCING OLD TABLE gone | UPDATE tally SET n = n + d.c FROM (SELECT max(id) c FROM gone) d",
+                "REFERENCING OLD TABLE gone | UPDATE tally SET n = n + d.c FROM (SELECT DISTINCT 1 AS c FROM gone) d",
                 "REFERENCING OLD TABLE gone | UPDATE tally SET flag = NOT flag",
                 "REFERENCING OLD TABLE gone | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM gone; UPDATE tally SET n = c; END",
                 "REFERENCING OLD TABLE gone | DECLARE c INT; BEGIN SELECT max(id) INTO c FROM gone; UPDATE tally SET n = n + c; END",
@@ -340,6 +341,8 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "FOR EACH ROW | IF NOT EXISTS (SELECT FROM orders WHERE id > 10) THEN RETURN NULL; END IF; UPDATE tally SET flag = true",
                 "FOR EACH ROW | PERFORM FROM orders WHERE id > 10; IF FOUND THEN UPDATE tally SET flag = true; END IF",
                 "FOR EACH ROW | UPDATE tally SET n = greatest(n, (SELECT count(*) FROM orders))",
+                "FOR EACH ROW | UPDATE tally SET flag = true WHERE EXISTS (SELECT FROM recent)",
+                "FOR EACH STATEMENT | UPDATE tally SET id = n, n = (SELECT count(*) FROM orders)",
                 "FOR EACH ROW | UPDATE tally SET n = d.c FROM (SELECT count(*) c FROM orders WHERE id > 10 GROUP BY id > 10) d"
             })
     void triggerWhoseWriteNoLaterChunkCorrectsNeedsTheFlag(String firing, String body) throws SQLException {
@@ -360,6 +363,8 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "REFERENCING OLD TABLE gone | UPDATE tally t SET n = d.c FROM (SELECT count(o.id) c FROM (SELECT DISTINCT 1 FROM gone) g LEFT JOIN orders o ON true) d",
                 "REFERENCING OLD TABLE gone | UPDATE tally SET n = n - d.c FROM (SELECT coalesce(sum(id), 0) c FROM gone) d",
                 "FOR EACH ROW | UPDATE tally SET (n, flag) = (SELECT count(*), max(id) > 0 FROM orders)",
+                "FOR EACH ROW | UPDATE tally SET n = (SELECT count(*) FROM recent)",
+                "REFERENCING OLD TABLE gone | UPDATE tally t SET n = t.n + d.n, id = abs(t.n + d.n) FROM (SELECT count(*) n FROM gone) d",
                 "FOR EACH ROW | UPDATE tally SET flag = NOT EXISTS (SELECT FROM orders WHERE id > 10)",
                 "FOR EACH ROW | UPDATE tally SET flag = true WHERE NOT EXISTS (SELECT FROM orders WHERE id > 10)",
                 "FOR EACH ROW | IF EXISTS (SELECT FROM orders WHERE id > 10) THEN RETURN NULL; END IF; DELETE FROM tally",
@@ -377,6 +382,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
 
     private void createTallyAndTrigger(String firing, String body) throws SQLException {
         execute("CREATE TABLE tally (id INT UNIQUE, n INT, flag BOOL)", "INSERT INTO tally VALUES (1, 7, false)");
+        execute("CREATE VIEW recent AS SELECT id FROM orders WHERE id > 10");
         createTrigger("AFTER DELETE ON orders " + firing, body);
     }
 

@@ -13,10 +13,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,9 @@ public final class ScriptRun {
 
     /** The variables that {@link #checkSavedVariables} has found, by the index of their job. */
     private final Map<Integer, List<String>> examinedVariables = new HashMap<>();
+
+    /** The jobs for which this run computes other values than the examined ones. */
+    private final Set<Integer> jobsWithOutdatedVariables = new HashSet<>();
 
     /** The names of all jobs of the script, if {@link #checkSavedVariables} was called. */
     private List<String> jobNames = List.of();
@@ -119,6 +124,7 @@ public final class ScriptRun {
                     before.evaluateSetStatements(sessions, statements, i == 0 ? script.firstValues() : null);
             before = fresh.settings();
             if (earlier != null && !earlier.equals(fresh.values())) {
+                jobsWithOutdatedVariables.add(i);
                 try (Connection connection = before.applyTo(sessions).open()) {
                     UserVariables.requireOnlyClockHasChanged(
                             connection, statements, earlier, fresh.values(), script.jobs());
@@ -177,7 +183,7 @@ public final class ScriptRun {
         }
         checkRowLimit(next, sessions);
         Job ready = withFixedTime(job, next.applyTo(sessions));
-        if (name != null && startedJobs == 0 && mode == ResumeMode.RESTART) {
+        if (name != null && startedJobs == 0 && mode != ResumeMode.RESUME) {
             discardLaterVariables(next, sessions);
         }
         if (name != null && savesTime && time != null) {
@@ -246,13 +252,18 @@ public final class ScriptRun {
         }
     }
 
-    /** If this run is stopped early, a later one must not find the values of the run that the user has discarded. */
+    /** A run that joins or resumes this one must not find the values of the stopped run that this one replaces. */
     private void discardLaterVariables(SessionSettings first, JobConnectionFactory sessions) throws SQLException {
         List<SqlTemplate> statements = new ArrayList<>();
         for (int i = 1; i < jobNames.size(); i++) {
             List<SqlTemplate> ofJob = script.jobs().get(i).settings();
             statements.addAll(ofJob);
-            if (SessionSettings.assignsVariables(ofJob)) {
+            if (jobsWithOutdatedVariables.contains(i)) {
+                try (Connection connection = first.connectToSelectedDatabase(statements, sessions)) {
+                    UserVariableStore.discardIfUnchanged(
+                            connection, jobNames.get(i), Objects.requireNonNull(examinedVariables.get(i)));
+                }
+            } else if (mode == ResumeMode.RESTART && SessionSettings.assignsVariables(ofJob)) {
                 try (Connection connection = first.connectToSelectedDatabase(statements, sessions)) {
                     UserVariableStore.remove(connection, jobNames.get(i));
                 }

@@ -142,6 +142,18 @@ class FixedTimeIT extends FixedTimeContract {
         assertThat(second.describeJob()).isEqualTo(first.describeJob()).isNotEqualTo(stopped);
     }
 
+    /** Regression: the run that had joined reached the second statement first, and used the stopped run's cutoff. */
+    @Test
+    void runThatJoinsAnotherDoesNotUseTheVariablesOfAStoppedRun() throws SQLException {
+        String script =
+                "DELETE FROM items WHERE id = 1; SET @cutoff = NOW(6); DELETE FROM orders WHERE created < @cutoff";
+        String stopped = new Command(script, ResumeMode.AUTOMATIC).runJob().describeJob();
+        Command first = new Command(script, ResumeMode.AUTOMATIC).runJob();
+        String joined = new Command(script, ResumeMode.RESUME).runJob().describeJob();
+
+        assertThat(joined).isEqualTo(first.describeJob()).isNotEqualTo(stopped);
+    }
+
     /** Regression: a stopped script silently kept a value that its tables no longer gave. */
     @Test
     void changedVariableFromATableNeedsADecisionBeforeTheFirstJob() throws SQLException {

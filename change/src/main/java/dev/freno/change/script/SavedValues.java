@@ -102,15 +102,26 @@ final class SavedValues {
      */
     void requireTime(FixedTime own, SessionSettings settings, TransactionRunner transactions) throws SQLException {
         TimeRow row = time;
-        if (row == null || !settings.findsSameTablesAs(row.settings())) {
+        if (row == null) {
             return;
         }
-        List<String> stored = transactions.runReadOnly(
-                TransactionPurpose.CHANGE, connection -> UserVariableStore.read(connection, row.name()));
+        List<String> stored = settings.findsSameTablesAs(row.settings())
+                ? transactions.runReadOnly(
+                        TransactionPurpose.CHANGE, connection -> UserVariableStore.read(connection, row.name()))
+                : readOnOwnConnection(row);
         if (stored != null && !stored.get(0).equals(String.valueOf(own.micros()))) {
             throw new JobStoppedException(
                     "another run has started this script again with its own time, so this run stops. If that run does"
                             + " not finish, run the same command again");
+        }
+    }
+
+    /** Returns null if the login fails, because a job continues on its open connection after its password has expired. */
+    private static @Nullable List<String> readOnOwnConnection(TimeRow row) {
+        try (Connection own = open(row.settings().applyTo(row.sessions()))) {
+            return UserVariableStore.read(own, row.name());
+        } catch (SQLException unavailable) {
+            return null;
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.freno.change.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.freno.change.sql.Sql;
 import dev.freno.change.task.ResumeMode;
@@ -134,6 +135,20 @@ class FixedTimePostgresIT extends FixedTimeContract {
         execute("SET search_path = other");
         command.finish();
         assertThat(countRows("public.freno_jobs")).isEqualTo(rows - 1);
+    }
+
+    /** Regression: after the change of the schema, a suspended run continued with its own time. */
+    @Test
+    void replacedTimeIsNoticedInAnotherSchema() throws SQLException {
+        execute("CREATE SCHEMA elsewhere");
+        String script = "DELETE FROM items WHERE now() IS NULL; SET search_path = elsewhere;"
+                + " DELETE FROM public.orders WHERE created < now()";
+        Command suspended = new Command(script, ResumeMode.AUTOMATIC).runJob();
+        Command later = new Command(script, ResumeMode.RESTART).runJob();
+
+        assertThatIllegalStateException().isThrownBy(suspended::finish).withMessageContaining("another run");
+        later.finish();
+        assertThat(countRows("orders")).isEqualTo(10);
     }
 
     /** Regression: the trigger let an order go whose items the first statement had kept. */

@@ -77,7 +77,7 @@ final class SavedValues {
             List<String> stored = UserVariableStore.write(connection, name, table, values, false, notices);
             if (stored != null
                     && !stored.get(0).equals(values.get(0))
-                    && !wasSavedSince(stored, nowMicros - commandAgeMicros)) {
+                    && !wasSavedSince(connection, stored, nowMicros - commandAgeMicros)) {
                 UserVariableStore.discardIfUnchanged(connection, name, stored);
                 stored = UserVariableStore.write(connection, name, table, values, false, notices);
             }
@@ -89,10 +89,12 @@ final class SavedValues {
         }
     }
 
-    private static boolean wasSavedSince(List<String> stored, long micros) {
+    /** A moment in the future is that of a stopped run, from before the server's clock was set back. */
+    private static boolean wasSavedSince(Connection connection, List<String> stored, long micros) throws SQLException {
         return stored.size() == 2
                 && stored.stream().allMatch(number -> number.matches("\\d{1,17}"))
-                && Long.parseLong(stored.get(1)) >= micros;
+                && Long.parseLong(stored.get(1)) >= micros
+                && Long.parseLong(stored.get(1)) <= Dialect.of(connection).readNowMicros(connection);
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.freno.change.ChangeJob;
+import dev.freno.change.checkpoint.UserVariableStore;
 import dev.freno.change.run.JobOptions;
 import dev.freno.change.run.StepResult;
 import dev.freno.change.session.JobConnectionFactory;
@@ -245,6 +246,19 @@ abstract class FixedTimeContract {
         assertThatIllegalStateException().isThrownBy(suspended::finish).withMessageContaining("another run");
         later.finish();
         assertThat(List.of(countRows("orders"), countRows("items"))).containsOnly(9L);
+    }
+
+    /** Regression: after the server's clock was corrected, even --restart took the stopped run for a concurrent one. */
+    @ParameterizedTest
+    @EnumSource(names = {"AUTOMATIC", "RESTART"})
+    void timeThatWasSavedInTheFutureIsReplaced(ResumeMode mode) throws SQLException {
+        Command command = new Command(PURGE.formatted("created < " + NOW), mode);
+        String march2037 = "2120000000000000";
+        UserVariableStore.write(
+                connection, command.names.get(0) + " time", "", List.of(march2037, march2037), true, notice -> {});
+
+        command.finish();
+        assertThat(List.of(countRows("orders"), countRows("items"))).containsOnly(10L);
     }
 
     @Test

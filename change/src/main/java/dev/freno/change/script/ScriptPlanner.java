@@ -255,8 +255,9 @@ final class ScriptPlanner {
 
     /**
      * Whether the command's only job relies on its conditions and its values having the same time within a chunk. A later
-     * statement with {@code {chunk}} can test the stored time. And in {@code SET n = n + 1, expires = now() WHERE expires >
-     * now()}, that time shows which rows are done if there is no checkpoint.
+     * statement with {@code {chunk}} can test the stored time. And in {@code SET expires = now() WHERE expires > now()},
+     * that time shows which rows are done if there is no checkpoint. Such a job skips the rows that expire while it runs,
+     * so it is refused if it stores more than the time.
      */
     private boolean needsTimeOfChunk(ParsedJob task, @Nullable ChangePlan plan, List<SqlTemplate> changes)
             throws SQLException {
@@ -265,15 +266,32 @@ final class ScriptPlanner {
         }
         RepeatSafety safety = plan.repeatSafety();
         boolean hasSeveralStatements = task.changes().size() > 1;
-        return (hasSeveralStatements || !safety.guardCondition().isEmpty())
-                && StoredTimes.areTestedWithin(
-                        connection(), task.changes(), plan.effects().writes())
-                && (hasSeveralStatements
-                        || !JobsTable.findAccessProblem(
-                                        connection(),
-                                        Dialect.of(connection()),
-                                        plan.key().table())
-                                .isEmpty());
+        if ((!hasSeveralStatements && safety.guardCondition().isEmpty())
+                || !StoredTimes.areTestedWithin(
+                        connection(), task.changes(), plan.effects().writes())) {
+            return false;
+        }
+        if (hasSeveralStatements) {
+            return true;
+        }
+        String obstacle = JobsTable.findAccessProblem(
+                connection(), Dialect.of(connection()), plan.key().table());
+        if (!obstacle.isEmpty()
+                && (safety.mayAccumulate() || !assignsOnlyTimes(task.changes().get(0)))) {
+            throw new RefusedException(
+                    Reason.NEEDS_CHECKPOINT,
+                    "this job needs a checkpoint, so that it also changes the rows whose time passes while it runs. But "
+                            + obstacle,
+                    List.of());
+        }
+        return !obstacle.isEmpty();
+    }
+
+    private static boolean assignsOnlyTimes(SqlTemplate update) {
+        List<ClockReading> readings = ClockReading.findIn(update);
+        return update.tree().descendants(SqlStatement.Assignment.class).stream()
+                .allMatch(assignment -> readings.stream()
+                        .anyMatch(reading -> assignment.value().span().contains(reading.span())));
     }
 
     private boolean hasOtherJobs(int statementsOfJob) {

@@ -1,15 +1,19 @@
 package dev.freno.change.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.Sql;
+import dev.freno.change.task.ChangeTask;
 import dev.freno.change.task.ResumeMode;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.TestClusterConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -149,6 +153,33 @@ class FixedTimePostgresIT extends FixedTimeContract {
         assertThatIllegalStateException().isThrownBy(suspended::finish).withMessageContaining("another run");
         later.finish();
         assertThat(countRows("orders")).isEqualTo(10);
+    }
+
+    /** Regression: the job used the time of each chunk, and so skipped the rows that had expired since its start. */
+    @Test
+    void updateOfTheTestedTimeAndOfAnotherColumnNeedsACheckpoint() throws SQLException {
+        execute(
+                "CREATE ROLE clerk",
+                "CREATE SCHEMA closed",
+                "CREATE TABLE closed.passes (id INT PRIMARY KEY, n INT, expires TIMESTAMPTZ)",
+                "GRANT USAGE ON SCHEMA closed TO clerk",
+                "GRANT SELECT, UPDATE ON closed.passes TO clerk");
+
+        assertThatExceptionOfType(RefusedException.class)
+                .isThrownBy(() -> planAsClerk("UPDATE passes SET n = n + 1, expires = now() WHERE expires > now()"))
+                .withMessageContaining("needs a checkpoint");
+        assertThat(planAsClerk("UPDATE passes SET expires = now() WHERE expires > now()")
+                        .jobs())
+                .hasSize(1);
+    }
+
+    private Script planAsClerk(String sql) throws SQLException {
+        return Script.validate(new ChangeTask.Statements(null, List.of(sql)), () -> {
+            Connection opened = connect();
+            Sql.execute(opened, "SET ROLE clerk");
+            Sql.execute(opened, "SET search_path = closed");
+            return opened;
+        });
     }
 
     /** Regression: the trigger let an order go whose items the first statement had kept. */

@@ -185,6 +185,31 @@ abstract class CheckpointContract extends ResumeContract {
         assertThat(countRows("counters WHERE n = 1")).isEqualTo(CHUNK_ROWS);
     }
 
+    /** Regression: after release 1.11 had stopped the same job, even {@code --restart} was refused, and so was each later run. */
+    @ParameterizedTest
+    @CsvSource({"named", "named @000000000001"})
+    void restartDiscardsAllCheckpointsOfTheJob(String otherRow) throws SQLException {
+        createCounters();
+        runOneChunk(createNamedJob(INCREMENT));
+        executeSql(
+                "INSERT INTO freno_jobs SELECT '" + otherRow + "', work, done_to, REPLACE(ends_at, '&run=', '&run=x'),"
+                        + " about, chunks, seen, changed, finished, started_at, updated_at FROM freno_jobs");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createNamedJob(INCREMENT)))
+                .withMessageContaining("several checkpoints");
+        executeSql("UPDATE counters SET n = 0");
+
+        runOneChunk(createJob("named", INCREMENT, this::connect, JobFlags.NONE, ResumeMode.RESTART));
+        ChangeJob resumed = createNamedJob(INCREMENT);
+        runToEnd(resumed);
+        resumed.markResultShownToUser();
+
+        assertThat(countRows("counters WHERE n = 1")).isEqualTo(1_000);
+        runToEnd(createJobWithoutOption(new ChangeTask.Update("counters", "n = n + 2", "true"), this::connect));
+        runToEnd(createNamedJob(INCREMENT));
+        assertThat(countRows("counters WHERE n = 4")).isEqualTo(1_000);
+    }
+
     @Test
     void similarAndLongNamesHaveTheirOwnCheckpoints() throws SQLException {
         createCounters();

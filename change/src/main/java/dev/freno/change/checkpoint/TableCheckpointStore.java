@@ -56,7 +56,13 @@ public final class TableCheckpointStore implements CheckpointStore {
     /** The run id in the stored checkpoint; null if release 1.1 or 1.2 wrote the checkpoint. */
     private @Nullable String storedRun;
 
-    private boolean replacesOtherSql;
+    private boolean restarts;
+
+    /** For a restart, the {@link #describeRun runs} in the job's further checkpoints at the first read; null before that read. */
+    private @Nullable List<String> surplusRuns;
+
+    /** The rows of those runs at the last read. The next save discards them. */
+    private List<Row> surplusRows = List.of();
 
     /** Whether the next save must also write the column {@code work}, which an older release may have written. */
     private boolean isWorkOutdated;
@@ -92,9 +98,9 @@ public final class TableCheckpointStore implements CheckpointStore {
         return new TableCheckpointStore(dialect, name, work, qualifiedName);
     }
 
-    /** Also accepts a checkpoint of this name that belongs to other SQL, for a job that is about to discard it. */
-    public void replaceOtherSql() {
-        replacesOtherSql = true;
+    /** Also accepts a checkpoint that belongs to other SQL, and several checkpoints, for a job that is about to discard them. */
+    public void prepareForRestart() {
+        restarts = true;
     }
 
     @Override
@@ -108,7 +114,9 @@ public final class TableCheckpointStore implements CheckpointStore {
         storedRun = null;
         isWorkOutdated = false;
         ctid = null;
-        FoundRow found = selectCurrentRow(findRows(connection));
+        List<FoundRow> rows = findRows(connection);
+        surplusRows = restarts ? selectSurplusRows(rows) : List.of();
+        FoundRow found = selectCurrentRow(rows);
         if (found == null) {
             return null;
         }
@@ -145,18 +153,44 @@ public final class TableCheckpointStore implements CheckpointStore {
     }
 
     /**
+     * Returns the checkpoints that a restart discards, besides the newest one, which it overwrites. A checkpoint that has
+     * appeared or advanced since the first read belongs to a run that is at work, and is not among them.
+     */
+    private List<Row> selectSurplusRows(List<FoundRow> rows) {
+        List<Row> unreported = rows.stream()
+                .map(FoundRow::row)
+                .filter(row -> !CheckpointFormat.isReported(row))
+                .toList();
+        List<String> runs = surplusRuns != null
+                ? surplusRuns
+                : unreported.stream()
+                        .skip(1)
+                        .map(TableCheckpointStore::describeRun)
+                        .toList();
+        surplusRuns = runs;
+        return unreported.stream()
+                .filter(row -> runs.contains(describeRun(row)))
+                .toList();
+    }
+
+    /** Leaves out the rest of {@code ends_at}, which the restart itself changes when it dismisses an unfinished increment. */
+    private static String describeRun(Row row) {
+        return row.name() + " " + CheckpointFormat.decode(row).runId() + " " + row.chunks();
+    }
+
+    /**
      * Returns the row of the job that has not been reported yet, or else that of the last reported job. After a week, a
      * reported job no longer counts, whether or not {@link CheckpointCleanup} may delete its row.
      */
     private @Nullable FoundRow selectCurrentRow(List<FoundRow> rows) {
         List<FoundRow> current = rows.stream()
-                .filter(found -> !CheckpointFormat.isReported(found.row()))
+                .filter(found -> !CheckpointFormat.isReported(found.row()) && !surplusRows.contains(found.row()))
                 .toList();
         if (current.isEmpty()) {
             current = rows.stream().filter(found -> !found.isOld()).limit(1).toList();
         }
         for (FoundRow found : current) {
-            if (!replacesOtherSql && !work.matches(found.work())) {
+            if (!restarts && !work.matches(found.work())) {
                 throw new JobStoppedException("the job '" + name + "' has a checkpoint for different SQL, so give"
                         + " this job another name, or let freno change discard that checkpoint with --restart: "
                         + JobText.readSql(found.work()));
@@ -177,8 +211,9 @@ public final class TableCheckpointStore implements CheckpointStore {
         throw new JobStoppedException("freno_jobs has several checkpoints of this job: "
                 + rows.stream().map(row -> "'" + row.name() + "'").collect(Collectors.joining(", "))
                 + ". The job was started on several servers that replicate to this one, or again by an older release, and"
-                + " no single checkpoint shows which rows are done. Finish the job on the servers that have started it, or"
-                + " give it another name to change all rows that match now");
+                + " no single checkpoint shows which rows are done. Finish the job on the servers that have started it."
+                + " To change all rows that match now, also those that the job has already changed, stop its other runs,"
+                + " and add --restart to freno change, or give the job another name");
     }
 
     /** Reads a checkpoint's row from a result set that contains the columns in {@link #COLUMNS}. */
@@ -214,6 +249,20 @@ public final class TableCheckpointStore implements CheckpointStore {
             stored = row;
         }
         storedRun = checkpoint.runId();
+        discardSurplusRows(connection);
+    }
+
+    /** Keeps {@code updated_at}, so that the restarted job's row remains the newest one. */
+    private void discardSurplusRows(Connection connection) throws SQLException {
+        String update = "UPDATE freno_jobs SET ends_at = ?, finished = TRUE WHERE name = ? AND chunks = ?";
+        for (Row row : surplusRows) {
+            Row discarded = CheckpointFormat.encode(
+                    row.name(), CheckpointFormat.decode(row).discarded());
+            if (Sql.execute(connection, update, discarded.endsAt(), row.name(), row.chunks()) == 0) {
+                throw concurrentRunException(null);
+            }
+        }
+        surplusRows = List.of();
     }
 
     /** Saves a job's first checkpoint in this server's own row, and returns that row. */

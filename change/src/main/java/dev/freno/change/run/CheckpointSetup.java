@@ -14,6 +14,7 @@ import dev.freno.change.sql.RefusedException;
 import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.table.Dialect;
+import dev.freno.change.task.ResumeMode;
 import java.sql.SQLException;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -62,14 +63,17 @@ public record CheckpointSetup(CheckpointStore store, RestartBehavior afterStop, 
         JobText work = new JobText(plan.job(), plan.key().table());
         String tenant = transactions.runReadOnly(
                 TransactionPurpose.CHANGE, connection -> TenantScope.of(connection, dialect, plan));
-        if (tenant.isEmpty()) {
-            return new CheckpointSetup(new TableCheckpointStore(dialect, name, work), RestartBehavior.RESUMES, "");
-        }
         String scoped = String.format(Locale.ROOT, "%.100s tenant %08x", name, (name + "\n" + tenant).hashCode());
-        TableCheckpointStore store = new TableCheckpointStore(dialect, scoped, work);
-        transactions.runAndCommit(
-                false,
-                connection -> store.migrateLegacyCheckpoint(connection, new TableCheckpointStore(dialect, name, work)));
+        TableCheckpointStore store = new TableCheckpointStore(dialect, tenant.isEmpty() ? name : scoped, work);
+        if (options.resumeMode() == ResumeMode.RESTART) {
+            store.prepareForRestart();
+        }
+        if (!tenant.isEmpty()) {
+            transactions.runAndCommit(
+                    false,
+                    connection ->
+                            store.migrateLegacyCheckpoint(connection, new TableCheckpointStore(dialect, name, work)));
+        }
         return new CheckpointSetup(store, RestartBehavior.RESUMES, "");
     }
 

@@ -32,9 +32,6 @@ public record Opening(PlannedJob planned) implements JobPhase {
         transactions.requireWritableServer();
         CheckpointSetup storage = CheckpointSetup.open(transactions, plan, context.options(), context.notices());
         boolean restarts = context.options().resumeMode() == ResumeMode.RESTART;
-        if (restarts && storage.store() instanceof TableCheckpointStore table) {
-            table.replaceOtherSql();
-        }
         ChangePlan withSavedKey = plan.canRestartFromFirstRow() || restarts
                 ? plan
                 : transactions.runReadOnly(

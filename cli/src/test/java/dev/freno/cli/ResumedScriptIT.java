@@ -411,6 +411,27 @@ class ResumedScriptIT {
         assertThat(second.get()).contains(asks ? ASKS : FINISHED);
     }
 
+    /** Regression: the question called a running job stopped, and advised a key limit that the job had already passed. */
+    @Test
+    void questionHasAKeyLimitOnlyAfterTheOtherIncrementHasStopped() throws SQLException {
+        String increment = "UPDATE orders SET n = n + 1 WHERE true";
+        String corrected = "UPDATE orders SET n = n + 2 WHERE true";
+        runUntil(AUTOMATIC, increment, "orders WHERE n = 0", 90);
+
+        assertThat(run(AUTOMATIC, corrected)).contains(ASKS, "is above").doesNotContain("still running");
+
+        execute("UPDATE freno_jobs SET updated_at = now() + INTERVAL '1' HOUR,"
+                + " done_to = replace(done_to, 'state=STOPPED', 'state=RUNNING') WHERE name LIKE 'freno job %'");
+
+        assertThat(run(AUTOMATIC, corrected))
+                .contains(ASKS, "still running", "freno jobs stop")
+                .doesNotContain("is above", "was stopped");
+
+        execute("UPDATE freno_jobs SET updated_at = now() - INTERVAL '1' HOUR WHERE name LIKE 'freno job %'");
+
+        assertThat(run(AUTOMATIC, corrected)).as("after a kill").contains(ASKS, "is above");
+    }
+
     /** Regression: a second run took a run that was still checking its rows for one that had resumed, and skipped rows. */
     @Test
     void secondRunDoesNotJoinARunThatHasNotDecidedYet() throws SQLException {

@@ -55,6 +55,17 @@ public final class UnfinishedIncrements {
             return writes.stream().anyMatch(write -> words.containsAll(findTablesAndColumn(write)));
         }
 
+        /** Returns the id of the run whose recent status shows it at work on this job; empty if there is none. */
+        public String findIdOfRunAtWork(Connection connection, JobRegistry registry) throws SQLException {
+            String name = RowNames.withoutOrigin(row.name());
+            return registry.readStatuses(connection).stream()
+                    .filter(run -> run.status().isActive() && run.age().compareTo(JobStatus.SILENCE) <= 0)
+                    .filter(run -> RowNames.hasName(run.status().checkpoint(), name))
+                    .map(JobRegistry.SavedStatus::id)
+                    .findFirst()
+                    .orElse("");
+        }
+
         /** Keeps this job from holding up others. Its own command can still resume it. Returns the updated rows. */
         public int dismiss(Connection connection) throws SQLException {
             String endsAt = CheckpointFormat.encode(

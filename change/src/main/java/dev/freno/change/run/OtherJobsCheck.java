@@ -1,6 +1,7 @@
 package dev.freno.change.run;
 
 import dev.freno.change.checkpoint.CheckpointStore.SavedCheckpoint;
+import dev.freno.change.checkpoint.JobRegistry;
 import dev.freno.change.checkpoint.UnfinishedIncrements;
 import dev.freno.change.checkpoint.UnfinishedIncrements.Increment;
 import dev.freno.change.session.JobConnectionFactory.TransactionPurpose;
@@ -48,6 +49,7 @@ record OtherJobsCheck(JobContext context, PreparedJob job, List<Increment> unfin
             ownRuns.add(own.checkpoint().runId());
         }
         TransactionRunner transactions = context.transactions();
+        JobRegistry registry = new JobRegistry(transactions.dialect(), job.jobsTable());
         for (Increment other : unfinished) {
             if (ownRuns.contains(other.saved().checkpoint().runId())) {
                 continue;
@@ -56,7 +58,8 @@ record OtherJobsCheck(JobContext context, PreparedJob job, List<Increment> unfin
                 throw transactions.<ResumeQuestion>runReadOnly(
                         TransactionPurpose.CHANGE,
                         connection -> new ResumeMessages(connection, job.plan(), other.saved())
-                                .askAboutOtherJob(other.sql(), followsOtherJobs));
+                                .askAboutOtherJob(
+                                        other.sql(), other.findIdOfRunAtWork(connection, registry), followsOtherJobs));
             }
             transactions.runAndCommit(false, other::dismiss);
         }

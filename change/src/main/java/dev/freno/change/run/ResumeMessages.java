@@ -3,6 +3,7 @@ package dev.freno.change.run;
 import dev.freno.change.checkpoint.Checkpoint;
 import dev.freno.change.checkpoint.CheckpointStore.SavedCheckpoint;
 import dev.freno.change.checkpoint.JobPosition;
+import dev.freno.change.checkpoint.JobStatus;
 import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.resume.RestartComparison;
 import dev.freno.change.sql.JobStoppedException;
@@ -32,12 +33,18 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
                         : "Other rows match now than are left in its key list");
     }
 
-    /** For a new job, whose writes another statement has begun. The saved checkpoint is that of the other statement. */
-    ResumeQuestion askAboutOtherJob(String otherSql, boolean followsOtherJobs) throws SQLException {
-        String rest = describeRemainingRows();
-        String quotation = String.format(Locale.ROOT, "%.200s", otherSql.replaceAll("\\s+", " "));
+    /**
+     * For a new job, whose writes another statement has begun. The saved checkpoint is that of the other statement.
+     *
+     * @param runningId the id of the other job if that job is at work; otherwise empty
+     */
+    ResumeQuestion askAboutOtherJob(String otherSql, String runningId, boolean followsOtherJobs) throws SQLException {
+        String subject = String.format(Locale.ROOT, "Another job (%.200s)", otherSql.replaceAll("\\s+", " "));
         return new ResumeQuestion(
-                describeProgress("Another job (" + quotation + ")"),
+                runningId.isEmpty()
+                        ? describeProgress(subject, "at its last checkpoint")
+                        : subject + " is still running, or was killed less than " + JobStatus.SILENCE.toSeconds()
+                                + " s ago",
                 "The changes of both jobs add up in the same columns",
                 "works only with that job's own statement, and finishes that job",
                 (followsOtherJobs
@@ -45,7 +52,20 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
                                         + " that has only this statement and the later ones. That "
                                 : "")
                         + "runs this statement from the first row, also for the rows that the other job has changed"
-                        + (rest.isEmpty() ? "" : ". To leave those out, add to the condition that " + rest));
+                        + adviseOnRowsOfOtherJob(runningId));
+    }
+
+    /** The key of a running job is outdated before the user can put it into a condition. */
+    private String adviseOnRowsOfOtherJob(String runningId) throws SQLException {
+        if (!runningId.isEmpty()) {
+            return " or will change. If no row may get both changes, first end that job with freno jobs stop "
+                    + runningId + ", and then repeat this command without an option";
+        }
+        String rest = describeRemainingRows();
+        return rest.isEmpty()
+                ? ""
+                : ". To leave those out, make sure that the other job has not run since that checkpoint and will not run"
+                        + " again, and add to the condition that " + rest;
     }
 
     JobStoppedException explainUnusableCheckpoint(String problem, boolean mayUseLastKey, JobOptions options)
@@ -70,14 +90,14 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
                 ? ", so a processed row that still matches gets the job's change a second time"
                 : plan.isDelete() ? "" : ", which overwrites what was written to them since";
         return new ResumeQuestion(
-                describeProgress("The job"),
+                describeProgress("The job", "when it was stopped"),
                 reason,
                 resume,
                 "starts at the first row, and " + (plan.isDelete() ? "deletes" : "changes") + " all rows that match now"
                         + processedRows);
     }
 
-    private String describeProgress(String subject) throws SQLException {
+    private String describeProgress(String subject, String moment) throws SQLException {
         JobPosition position = saved.checkpoint().position();
         String rows = String.format(Locale.ROOT, "%,d row%s", position.changed(), position.changed() == 1 ? "" : "s");
         if (isFinished()) {
@@ -85,7 +105,7 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
                     + ", but its command did not end";
         }
         String key = formatLastKey();
-        return subject + " had changed " + rows + " when it was stopped on " + saved.savedAt()
+        return subject + " had changed " + rows + " " + moment + " on " + saved.savedAt()
                 + (key.isEmpty() ? "" : ", after the key " + key);
     }
 

@@ -85,6 +85,28 @@ interface MigrationContract {
         assertThat(database().countRows("items")).isEqualTo(900);
     }
 
+    /** Regression: the job continued in the new order, so it skipped some rows, and changed others twice. */
+    @Test
+    default void updateStopsIfAMigrationReordersItsKey() throws SQLException {
+        database()
+                .executeSql(
+                        "CREATE TABLE carts (id VARCHAR(9) PRIMARY KEY, n INT)",
+                        "INSERT INTO carts SELECT CONCAT(CASE WHEN n > 500 THEN 'B' ELSE 'a' END, n), 0 FROM numbers");
+        ChangeJob job = database().createJob(new ChangeTask.Update("carts", "n = n + 1", "true"));
+        ConcurrentWritesFixture.runOneChunk(job);
+        database()
+                .executeSql(
+                        database().isPostgres()
+                                ? "ALTER TABLE carts ALTER id TYPE VARCHAR(9) COLLATE \"C\""
+                                : "ALTER TABLE carts MODIFY id VARCHAR(9) COLLATE utf8mb4_bin");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> ConcurrentWritesFixture.runToEnd(job))
+                .withMessageContaining("cannot continue");
+
+        assertThat(database().countRows("carts WHERE n = 0")).isEqualTo(900);
+    }
+
     @Test
     default void updateChangesEachRowOnceAcrossAMigration() throws SQLException {
         ChangeJob job = startJob(new ChangeTask.Update("carts", "n = n + 1", "true"));

@@ -382,6 +382,34 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
         assertThat(runToEnd(createCommand(AUTOMATIC, SET_FLAG)).changed()).isEqualTo(300);
     }
 
+    /** Regression: as text, most of the remaining keys sort before the checkpoint, and the job reported success without them. */
+    @Test
+    void checkpointIsUnusableAfterTheKeyHasChangedFromNumbersToText() throws SQLException {
+        createFlags();
+        stopAfterOneChunk(SET_FLAG);
+        executeSql("ALTER TABLE flags " + inDialect("ALTER id TYPE VARCHAR(9)", "MODIFY id VARCHAR(9)"));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createCommand(RESUME, SET_FLAG)))
+                .withMessageContainingAll("another type or collation", "--restart");
+    }
+
+    @Test
+    void checkpointSurvivesALongerTextKeyButNotAnotherCollation() throws SQLException {
+        createFlags();
+        executeSql("ALTER TABLE flags " + inDialect("ALTER id TYPE VARCHAR(9)", "MODIFY id VARCHAR(9)"));
+        stopAfterOneChunk(SET_FLAG);
+        executeSql("ALTER TABLE flags "
+                + inDialect("ALTER id TYPE VARCHAR(9) COLLATE \"C\"", "MODIFY id VARCHAR(9) COLLATE utf8mb4_bin"));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createCommand(RESUME, SET_FLAG)))
+                .withMessageContaining("another type or collation");
+
+        executeSql("ALTER TABLE flags " + inDialect("ALTER id TYPE VARCHAR(20)", "MODIFY id VARCHAR(20)"));
+        assertThat(runToEnd(createCommand(RESUME, SET_FLAG)).changed()).isEqualTo(300);
+    }
+
     @Test
     void updateResumesAfterItsKeyHasBecomeWider() throws SQLException {
         createFlags();

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param runId a random id, which is generated anew whenever the job starts from the beginning
  * @param keyColumns the key columns that the position refers to; empty if release 1.2 or older wrote the checkpoint
+ * @param keyOrder how the server sorted those columns; empty if a release before 2.0 wrote the checkpoint
  * @param list the job's key list; null if the job has none
  * @param lapEnd the key at which a resumed delete has begun, and up to which it returns after the last row; usually null
  * @param postponed the rows before the position that were locked, and to which the job must return
@@ -24,6 +25,7 @@ public record Checkpoint(
         State state,
         String runId,
         String keyColumns,
+        String keyOrder,
         JobPosition position,
         @Nullable KeyListMetadata list,
         @Nullable String lapEnd,
@@ -67,6 +69,7 @@ public record Checkpoint(
                 next,
                 runId,
                 keyColumns,
+                keyOrder,
                 otherPosition.withFinished(isFinished),
                 otherList,
                 lapEnd,
@@ -93,6 +96,7 @@ public record Checkpoint(
                 state,
                 runId,
                 keyColumns,
+                keyOrder,
                 counted,
                 list,
                 lapEnd,
@@ -119,6 +123,7 @@ public record Checkpoint(
                 State.RUNNING,
                 runId,
                 keyColumns,
+                keyOrder,
                 open,
                 null,
                 null,
@@ -144,6 +149,7 @@ public record Checkpoint(
                 state,
                 runId,
                 keyColumns,
+                keyOrder,
                 position,
                 list,
                 lapEnd,
@@ -159,6 +165,7 @@ public record Checkpoint(
                 other,
                 runId,
                 keyColumns,
+                keyOrder,
                 position,
                 list,
                 lapEnd,

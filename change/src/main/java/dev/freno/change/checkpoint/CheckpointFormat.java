@@ -48,6 +48,7 @@ final class CheckpointFormat {
         values.put("state", checkpoint.state());
         values.put("run", checkpoint.runId());
         values.put("key", checkpoint.keyColumns());
+        values.put("key_order", checkpoint.keyOrder());
         values.put("end", position.end());
         values.put("can_start_over", checkpoint.canStartOver());
         values.put("reported", checkpoint.reportedMicros());
@@ -132,6 +133,7 @@ final class CheckpointFormat {
                 State.valueOf(values.getOrDefault("state", "")),
                 values.getOrDefault("run", ""),
                 values.getOrDefault("key", ""),
+                values.getOrDefault("key_order", ""),
                 decodePosition(
                         row, row.doneTo(), values.getOrDefault("end", ""), tables, parseLongField(values, "kept")),
                 list,

@@ -54,6 +54,7 @@ final class OldCheckpoints {
                 reported > 0 ? State.REPORTED : state,
                 parts.length > 1 ? parts[1] : "",
                 "",
+                "",
                 CheckpointFormat.decodePosition(
                         row, row.finished() ? null : doneTo, list == null ? parts[0] : "", List.of(), 0),
                 list,

@@ -121,6 +121,10 @@ public record PlannedJob(ChangePlan plan, SchemaGuard schema, boolean canRollBac
             throw new JobStoppedException(
                     stopped + "the job now needs another key, or a key list. Run the same command again");
         }
+        if (!after.key().describeSortOrder().equals(plan.key().describeSortOrder())) {
+            throw new JobStoppedException(
+                    stopped + "the key has another type or collation now. Run the same command again");
+        }
         notices.accept("Planned the job again, because " + changed + ".");
         return next.withPlan(after);
     }

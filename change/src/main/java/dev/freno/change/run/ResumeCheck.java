@@ -210,11 +210,12 @@ final class ResumeCheck {
             return "the key of " + table + " is no longer " + checkpoint.keyColumns();
         }
         if (hasKeyOfOtherType()) {
-            return "the key of " + table + " has another type now";
+            return "the key of " + table + " has another type or collation now";
         }
         return lacksKeyList() ? "it has no key list, which its statement needs" : "";
     }
 
+    /** A checkpoint from before 2.0 does not name the key's order, so only a key that cannot be compared shows a migration. */
     private boolean hasKeyOfOtherType() throws SQLException {
         String doneTo = checkpoint.position().doneTo();
         return doneTo != null
@@ -222,7 +223,9 @@ final class ResumeCheck {
                 && plan.key().isUnique()
                 && hasPositionInPlannedTable()
                 && keyColumns(checkpoint, plan).equals(plan.key().columnNamesForCheckpoint())
-                && !plan.key().isComparableWith(connection, RowKey.decode(doneTo));
+                && (checkpoint.keyOrder().isEmpty()
+                        ? !plan.key().isComparableWith(connection, RowKey.decode(doneTo))
+                        : !checkpoint.keyOrder().equals(plan.key().describeSortOrder()));
     }
 
     /**

@@ -92,6 +92,7 @@ record StartingPoint(
                                 Checkpoint.State.RUNNING,
                                 runId,
                                 job.plan().key().columnNamesForCheckpoint(),
+                                job.plan().key().describeSortOrder(),
                                 position,
                                 list,
                                 lapEnd,

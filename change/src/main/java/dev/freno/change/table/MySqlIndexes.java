@@ -22,7 +22,7 @@ final class MySqlIndexes {
     private static final String INDEX_PARTS = "SELECT * FROM information_schema.statistics"
             + " WHERE table_schema = ? AND table_name = ? ORDER BY index_name, seq_in_index";
 
-    private static final String COLUMN_TYPES = "SELECT column_name, UPPER(data_type) AS type"
+    private static final String COLUMN_TYPES = "SELECT column_name, UPPER(data_type) AS type, collation_name"
             + " FROM information_schema.columns WHERE table_schema = ? AND table_name = ?";
 
     /**
@@ -36,9 +36,9 @@ final class MySqlIndexes {
     static List<Index> read(Connection connection, String table) throws SQLException {
         String schema = MySqlDialect.schemaOf(connection, table);
         String name = MySqlDialect.unqualifiedName(table);
-        Map<String, String> types = new HashMap<>();
+        Map<String, Map<String, String>> types = new HashMap<>();
         for (Map<String, String> column : Sql.queryRows(connection, COLUMN_TYPES, schema, name)) {
-            types.put(columnName(column).toLowerCase(Locale.ROOT), column.getOrDefault("type", ""));
+            types.put(columnName(column).toLowerCase(Locale.ROOT), column);
         }
         Map<String, List<Map<String, String>>> rowsByIndex = new LinkedHashMap<>();
         for (Map<String, String> row : Sql.queryRows(connection, INDEX_PARTS, schema, name)) {
@@ -64,19 +64,21 @@ final class MySqlIndexes {
                         && !"YES".equals(row.get("ignored")));
     }
 
-    private static Index toIndex(String table, String name, List<Map<String, String>> rows, Map<String, String> types) {
+    private static Index toIndex(
+            String table, String name, List<Map<String, String>> rows, Map<String, Map<String, String>> types) {
         Map<String, String> first = rows.get(0);
         boolean isPrimary = name.equals("PRIMARY");
         String title = isPrimary ? "the primary key" : "the index " + name;
         List<Index.IndexedColumn> parts = new ArrayList<>();
         for (Map<String, String> row : rows) {
-            String type = types.get(columnName(row).toLowerCase(Locale.ROOT));
-            if (type == null) {
+            Map<String, String> column = types.get(columnName(row).toLowerCase(Locale.ROOT));
+            if (column == null) {
                 break; // The index part is an expression, or a column that the account may not read.
             }
+            String type = column.getOrDefault("type", "");
             String cardinality = row.getOrDefault("cardinality", "");
             parts.add(new Index.IndexedColumn(
-                    toColumn(columnName(row), type),
+                    toColumn(columnName(row), type, column.getOrDefault("collation_name", "")),
                     "YES".equals(row.get("nullable")),
                     row.getOrDefault("sub_part", "").isEmpty()
                             && row.getOrDefault("collation", "").equals(first.get("collation")),
@@ -91,7 +93,7 @@ final class MySqlIndexes {
      * Describes how a key column of this type is read and bound. Times and {@code BIT} values are converted on the
      * server, because the driver would shift times by the JVM's time zone, and return bits as bytes or booleans.
      */
-    private static Column toColumn(String name, String type) {
+    private static Column toColumn(String name, String type, String collation) {
         String text = "%s";
         int sqlType = Types.VARCHAR;
         switch (type) {
@@ -114,7 +116,18 @@ final class MySqlIndexes {
                 sqlType,
                 Map.of(),
                 !UNORDERED_TYPES.contains(type),
-                type.endsWith("INT"));
+                type.endsWith("INT"),
+                describeSortOrder(sqlType, type, collation));
+    }
+
+    private static String describeSortOrder(int sqlType, String type, String collation) {
+        return switch (sqlType) {
+            case Types.DECIMAL -> "number";
+            case Types.TIMESTAMP -> "time";
+            case Types.VARBINARY -> "binary";
+            // Newer servers call the character set utf8 utf8mb3.
+            default -> collation.isEmpty() ? type : collation.replace("utf8mb3_", "utf8_");
+        };
     }
 
     private static String unusableReason(String index, String column, String type) {

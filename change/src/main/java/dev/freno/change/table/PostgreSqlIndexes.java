@@ -22,6 +22,7 @@ final class PostgreSqlIndexes {
     private static final String INDEX_PARTS = """
             SELECT i.relname AS index, indisprimary, indisunique, quote_ident(attname) AS name, attnotnull,
               format_type(atttypid, atttypmod) AS type,
+              coalesce(collname::text, (SELECT typcategory::text FROM pg_type WHERE oid = atttypid)) AS sort_order,
               opcdefault AND collation_id = attcollation AS has_default_order,
               options = indoption[0] AND options IN (0, 3) AS has_same_direction,
               (SELECT string_agg(CASE WHEN nspname = 'pg_catalog' THEN oprname
@@ -116,7 +117,8 @@ final class PostgreSqlIndexes {
                 Types.VARCHAR,
                 Map.copyOf(order),
                 true,
-                WHOLE_NUMBERS.contains(type));
+                WHOLE_NUMBERS.contains(type),
+                row.getOrDefault("sort_order", ""));
     }
 
     private static boolean hasDefaultCollation(Map<String, String> row) {

@@ -19,7 +19,7 @@ public final class TableDefinitions {
                 SELECT to_regclass(name)::oid FROM unnest(string_to_array(?, chr(10))) name
                 UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
             SELECT concat_ws(' ', id::regclass,
-                (SELECT string_agg(concat_ws(' ', attname, atttypid, atttypmod, attgenerated), ',' ORDER BY attnum)
+                (SELECT string_agg(concat_ws(' ', attname, atttypid, atttypmod, attcollation, attgenerated), ',' ORDER BY attnum)
                     FROM pg_attribute WHERE attrelid = id AND attnum > 0 AND NOT attisdropped AND NOT relispartition),
                 (SELECT string_agg(concat_ws(' ', t.oid, tgenabled, tgtype, (SELECT md5(prosrc) FROM pg_proc p WHERE p.oid = tgfoid)), ',' ORDER BY t.oid)
                     FROM pg_trigger t WHERE tgrelid = id),
@@ -28,7 +28,7 @@ public final class TableDefinitions {
             FROM part, LATERAL (SELECT relispartition, relrowsecurity FROM pg_class WHERE oid = id OFFSET 0) c ORDER BY id""";
 
     private static final String MYSQL = """
-            SELECT CONCAT_WS(' ', table_name, ordinal_position, column_name, column_type, extra) AS line
+            SELECT CONCAT_WS(' ', table_name, ordinal_position, column_name, column_type, collation_name, extra) AS line
             FROM information_schema.columns WHERE table_schema = ? AND table_name = ?""";
 
     private static final String MYSQL_TRIGGERS = """

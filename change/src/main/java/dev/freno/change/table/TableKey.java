@@ -45,6 +45,7 @@ public final class TableKey {
      * @param customOperators the index's own comparison operators, by the standard operator that each replaces; usually empty
      * @param isOrdered whether the index sorts the values in the same order as SQL's comparison operators
      * @param isWholeNumber whether the column has an integer type
+     * @param sortOrder the collation of a text, or else the family of the type; a wider type has the same order
      */
     public record Column(
             String name,
@@ -53,7 +54,8 @@ public final class TableKey {
             int sqlType,
             Map<String, String> customOperators,
             boolean isOrdered,
-            boolean isWholeNumber) {
+            boolean isWholeNumber,
+            String sortOrder) {
 
         /** Returns this column qualified by a table's alias prefix, such as {@code o.}. */
         public Column withAlias(String alias) {
@@ -62,7 +64,8 @@ public final class TableKey {
 
         /** Returns a column with a different name, whose values are read and bound like those of this column. */
         public Column withName(String otherName) {
-            return new Column(otherName, selectFormat, castType, sqlType, customOperators, isOrdered, isWholeNumber);
+            return new Column(
+                    otherName, selectFormat, castType, sqlType, customOperators, isOrdered, isWholeNumber, sortOrder);
         }
 
         /** Returns the SQL expression that selects the column's value in a form that can be read as text. */
@@ -180,7 +183,7 @@ public final class TableKey {
         }
         // The table has no usable key. Use its first column as a stand-in, so that statements with a {chunk}
         // placeholder can still be validated.
-        Column any = new Column(names.get(0), "%s", "", Types.VARCHAR, Map.of(), false, false);
+        Column any = new Column(names.get(0), "%s", "", Types.VARCHAR, Map.of(), false, false, "");
         return new TableKey(dialect, quoted, List.of(any), false);
     }
 
@@ -221,6 +224,11 @@ public final class TableKey {
     /** Returns the key's column names in the form that a checkpoint stores, such as {@code tenant, id}. */
     public String columnNamesForCheckpoint() {
         return isUnique ? String.join(", ", columnNames()) : NO_KEY;
+    }
+
+    /** Describes how the server sorts this key, so that a migration which reorders the rows is noticed. */
+    public String describeSortOrder() {
+        return isUnique ? commaSeparatedColumns(columns, Column::sortOrder) : "";
     }
 
     /** Formats a row's key for the user, as one SQL literal, or as a row such as {@code ('2020-01-01', 7)}. */

@@ -23,7 +23,7 @@ class MySqlKeyListsTest {
             })
     void keysThatDifferInOneColumnShareABranch(String keys, String expected) {
         List<Column> columns = Stream.of("a", "b")
-                .map(name -> new Column(name, "%s", "", Types.DECIMAL, Map.of(), true, true))
+                .map(name -> new Column(name, "%s", "", Types.DECIMAL, Map.of(), true, true, "number"))
                 .toList();
 
         Sql.Condition condition = MySqlKeyLists.toCondition(

@@ -80,7 +80,7 @@ final class CtidRowLocator implements RowLocator {
     }
 
     private static Column systemColumn(String name, String type) {
-        return new Column(name, "CAST(%s AS text)", type, Types.VARCHAR, Map.of(), true, false);
+        return new Column(name, "CAST(%s AS text)", type, Types.VARCHAR, Map.of(), true, false, "");
     }
 
     @Override

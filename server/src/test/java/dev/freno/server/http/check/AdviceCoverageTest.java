@@ -27,6 +27,8 @@ class AdviceCoverageTest {
 
         assertThat(KnownProblem.values())
                 .filteredOn(problem -> COMMAND.matcher(problem.remedy()).find())
+                // No test can start Aurora. AuroraIT in the module cli follows this remedy on an imitation.
+                .filteredOn(problem -> problem != KnownProblem.AURORA_READER_STALE)
                 .as("add a test with @Follows for each problem that is missing")
                 .hasSizeGreaterThan(15)
                 .isSubsetOf(followed);

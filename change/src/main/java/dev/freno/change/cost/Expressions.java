@@ -20,7 +20,7 @@ final class Expressions {
             if (sql.tokenEquals(i, "CASE") || sql.tokenEquals(i, "[")) {
                 return List.of(expression);
             }
-            if (sql.tokenEquals(i, separator) && !sql.tokenEquals(i - 1, ".")) {
+            if (sql.tokenEquals(i, separator) && !sql.isQualified(i)) {
                 parts.add(expression.part(start, i));
                 start = i + 1;
             }

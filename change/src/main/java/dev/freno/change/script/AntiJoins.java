@@ -58,7 +58,7 @@ final class AntiJoins {
     private static boolean isUsedElsewhere(FromItem joined, Span test) {
         SqlTemplate sql = test.source();
         return IntStream.range(0, sql.tokens.size())
-                .filter(i -> i != test.start() && !joined.spanWithJoin().contains(i) && sql.tokenEquals(i + 1, "."))
+                .filter(i -> i != test.start() && !joined.spanWithJoin().contains(i) && sql.isQualifier(i))
                 .mapToObj(sql::qualifiedNameAt)
                 .anyMatch(name -> !name.isEmpty() && joined.isQualifiedBy(name.get(0)));
     }

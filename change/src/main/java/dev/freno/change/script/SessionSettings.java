@@ -204,10 +204,9 @@ final class SessionSettings {
         int at = set.tokenEquals(item.start(), "@") && set.tokenEquals(item.start() + 1, "@")
                 ? item.start() + 2
                 : item.start();
-        if (set.isKeyword(at, Set.of("SESSION", "LOCAL"))
-                || (set.tokenEquals(at - 1, "@") && set.tokenEquals(at + 1, "."))) {
+        if (set.isKeyword(at, Set.of("SESSION", "LOCAL")) || (set.tokenEquals(at - 1, "@") && set.isQualifier(at))) {
             boolean isOfSession = set.tokenEquals(at, "SESSION") || set.tokenEquals(at, "LOCAL");
-            at += !isOfSession ? 0 : set.tokenEquals(at + 1, ".") ? 2 : 1;
+            at += !isOfSession ? 0 : set.isQualifier(at) ? 2 : 1;
         }
         List<String> name = set.qualifiedNameAt(at);
         return name.isEmpty() ? "" : (set.isPostgres() ? String.join(".", name) : name.get(0)).toLowerCase(Locale.ROOT);

@@ -120,11 +120,11 @@ final class SingleTableRewriter {
         SqlTemplate sql = condition.source();
         return IntStream.range(condition.start(), condition.end()).allMatch(i -> {
             List<String> name = sql.qualifiedNameAt(i);
-            if (name.size() > 1 && !sql.tokenEquals(i - 1, ".")) {
+            if (name.size() > 1 && !sql.isQualified(i)) {
                 return target.isQualifiedBy(name.get(name.size() - 2));
             }
             return name.isEmpty()
-                    || sql.tokenEquals(i - 1, ".")
+                    || sql.isQualified(i)
                     || sql.tokenEquals(i - 1, "@")
                     || sql.tokens.get(i).isLiteral()
                     || sql.isKeyword(i, OPERATORS)
@@ -157,7 +157,7 @@ final class SingleTableRewriter {
                 : -1;
         SqlTemplate renamed = sql;
         for (int i = sql.tokens.size() - 1; i > verb; i--) {
-            List<String> used = sql.tokenEquals(i - 1, ".") ? List.of() : sql.qualifiedNameAt(i);
+            List<String> used = sql.isQualified(i) ? List.of() : sql.qualifiedNameAt(i);
             if (i == item.span().end() - 1) {
                 renamed = sql.of(renamed.replaceTokens(nameEnd, item.span().end(), ""));
             } else if (i == afterVerb && !sql.tokenEquals(i, "FROM")) {
@@ -165,7 +165,7 @@ final class SingleTableRewriter {
             } else if (!used.isEmpty()
                     && item.isQualifiedBy(used.get(0))
                     && !item.span().contains(i)) {
-                if (!sql.tokenEquals(i + 1, ".")) {
+                if (!sql.isQualifier(i)) {
                     return query;
                 }
                 renamed = sql.of(renamed.replaceTokens(i, i + 1, table));

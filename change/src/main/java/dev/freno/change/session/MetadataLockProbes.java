@@ -120,7 +120,7 @@ final class MetadataLockProbes {
             return names;
         }
         for (int i = 0; i < sql.tokens.size(); i++) {
-            List<String> name = sql.tokenEquals(i - 1, ".") ? List.of() : sql.qualifiedNameAt(i);
+            List<String> name = sql.isQualified(i) ? List.of() : sql.qualifiedNameAt(i);
             if (!name.isEmpty()) {
                 names.computeIfAbsent(name.size() == 1 ? defaultSchema : name.get(0), unused -> new HashSet<>())
                         .add(name.get(name.size() == 1 ? 0 : 1));

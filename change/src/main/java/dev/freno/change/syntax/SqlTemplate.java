@@ -226,6 +226,16 @@ public final class SqlTemplate {
         return i >= 0 && i < tokens.size() && tokens.get(i).matches(word);
     }
 
+    /** Returns whether a token qualifies the next name, as {@code o} does in {@code o.id}. */
+    public boolean isQualifier(int i) {
+        return tokenEquals(i + 1, ".");
+    }
+
+    /** Returns whether a token has a qualifier, as {@code id} has in {@code o.id}. */
+    public boolean isQualified(int i) {
+        return tokenEquals(i - 1, ".");
+    }
+
     /** Returns the unquoted parts of the qualified name that begins at a token; empty if no name begins there. */
     public List<String> qualifiedNameAt(int from) {
         List<String> name = new ArrayList<>();

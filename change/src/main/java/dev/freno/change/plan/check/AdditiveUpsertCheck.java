@@ -381,8 +381,7 @@ final class AdditiveUpsertCheck {
         SqlTemplate body = trigger.sql();
         return trigger.changes().isEmpty()
                 && IntStream.range(0, body.tokens.size())
-                        .filter(i -> (body.tokenEquals(i, "NEW") || body.tokenEquals(i, "OLD"))
-                                && body.tokenEquals(i + 1, "."))
+                        .filter(i -> (body.tokenEquals(i, "NEW") || body.tokenEquals(i, "OLD")) && body.isQualifier(i))
                         .allMatch(i -> body.tokenEquals(i + 3, "=") || body.tokenEquals(i + 3, ":"));
     }
 }

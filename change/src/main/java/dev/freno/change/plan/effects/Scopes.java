@@ -236,7 +236,7 @@ public final class Scopes {
     /** Returns the {@code FROM} items whose columns {@code *} or {@code o.*} may stand for. */
     List<Factor> factorsOfStar(SelectItem star, Node scope) {
         int last = star.value().span().end() - 1;
-        List<String> qualifier = sql.tokenEquals(last - 1, ".") ? sql.qualifiedNameAt(last - 2) : List.of();
+        List<String> qualifier = sql.isQualified(last) ? sql.qualifiedNameAt(last - 2) : List.of();
         List<Factor> named = factorsOf(scope).stream()
                 .filter(factor -> !qualifier.isEmpty() && factor.qualifier().equalsIgnoreCase(qualifier.get(0)))
                 .toList();
@@ -296,7 +296,7 @@ public final class Scopes {
         }
         for (int i = expression.span().start(); i < expression.span().end(); i++) {
             if (sql.tokenEquals(i, "*")
-                    && sql.tokenEquals(i - 1, ".")
+                    && sql.isQualified(i)
                     && Names.normalize(sql.qualifiedNameAt(i - 2)).contains(Names.normalize(table.qualifier()))) {
                 return false;
             }

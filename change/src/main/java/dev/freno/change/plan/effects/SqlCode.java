@@ -107,7 +107,7 @@ public final class SqlCode {
     }
 
     private Name nameEndingAt(int i) {
-        return new Name(sql.tokenEquals(i - 1, ".") ? word(i - 2) : "", word(i));
+        return new Name(sql.isQualified(i) ? word(i - 2) : "", word(i));
     }
 
     /** Returns all keywords and identifiers, in lower case and without quotes. */
@@ -122,7 +122,7 @@ public final class SqlCode {
     Set<String> attributes() {
         Set<String> attributes = new HashSet<>();
         indexes()
-                .filter(i -> sql.tokenEquals(i - 1, ".") && !sql.tokenEquals(i + 1, "("))
+                .filter(i -> sql.isQualified(i) && !sql.tokenEquals(i + 1, "("))
                 .forEach(i -> attributes.add(word(i)));
         indexes().filter(i -> sql.tokenEquals(i - 1, "AS")).forEach(i -> attributes.remove(word(i)));
         attributes.remove("");
@@ -134,7 +134,7 @@ public final class SqlCode {
         Set<Name> names = new LinkedHashSet<>();
         if (sql.containsKeyword(READING_KEYWORDS)) {
             indexes()
-                    .filter(i -> !word(i).isEmpty() && !sql.tokenEquals(i - 1, "AS") && !sql.tokenEquals(i + 1, "."))
+                    .filter(i -> !word(i).isEmpty() && !sql.tokenEquals(i - 1, "AS") && !sql.isQualifier(i))
                     .forEach(i -> names.add(nameEndingAt(i)));
         }
         return names;
@@ -144,10 +144,10 @@ public final class SqlCode {
     public Set<Name> namesOutsideOfDeleteTargets() {
         Set<Name> names = new LinkedHashSet<>(sql.containsKeyword(Set.of("EXECUTE")) ? namesInStrings() : Set.of());
         for (int i = 0; i < sql.tokens.size(); i++) {
-            int before = sql.tokenEquals(i - 1, ".") ? i - 3 : i - 1;
+            int before = sql.isQualified(i) ? i - 3 : i - 1;
             before -= sql.tokenEquals(before, "ONLY") ? 1 : 0;
             boolean isDeleted = sql.tokenEquals(before, "FROM") && sql.tokenEquals(before - 1, "DELETE");
-            if (!word(i).isEmpty() && !isDeleted && !sql.tokenEquals(i + 1, ".")) {
+            if (!word(i).isEmpty() && !isDeleted && !sql.isQualifier(i)) {
                 names.add(nameEndingAt(i));
             }
         }
@@ -168,12 +168,11 @@ public final class SqlCode {
     public Set<Name> calls() {
         Set<Name> calls = new LinkedHashSet<>();
         for (int i = 0; i < sql.tokens.size(); i++) {
-            int before = sql.tokenEquals(i - 1, ".") ? i - 3 : i - 1;
+            int before = sql.isQualified(i) ? i - 3 : i - 1;
             boolean isCall = sql.tokenEquals(i + 1, "(")
                     ? !isListOfColumns(i, before)
-                    : !sql.tokenEquals(i + 1, ".")
-                            && (sql.tokenEquals(before, "CALL")
-                                    || (sql.tokenEquals(i - 1, ".") && sql.tokenEquals(i - 2, ")")));
+                    : !sql.isQualifier(i)
+                            && (sql.tokenEquals(before, "CALL") || (sql.isQualified(i) && sql.tokenEquals(i - 2, ")")));
             if (isCall && !word(i).isEmpty()) {
                 calls.add(nameEndingAt(i));
             }
@@ -268,7 +267,7 @@ public final class SqlCode {
         Set<String> rowNames = new HashSet<>(Set.of(table));
         Set<Integer> declarations = new HashSet<>();
         for (int i = 0; i < sql.tokens.size(); i++) {
-            int before = sql.tokenEquals(i - 1, ".") ? i - 3 : i - 1;
+            int before = sql.isQualified(i) ? i - 3 : i - 1;
             if (word(i).equals(table)
                     && sql.isKeyword(before, Set.of("FROM", "JOIN", "STRAIGHT_JOIN", "ONLY", "USING", "UPDATE"))) {
                 int alias = sql.tokenEquals(i + 1, "AS") ? i + 2 : i + 1;
@@ -288,14 +287,14 @@ public final class SqlCode {
                         .anyMatch(i -> sql.isPostgres()
                                 && rowNames.contains(word(i))
                                 && !declarations.contains(i)
-                                && !sql.tokenEquals(i + 1, "."));
+                                && !sql.isQualifier(i));
     }
 
     /** Whether a {@code *} stands for all columns, and not for a multiplication or the rows in {@code COUNT(*)}. */
     public boolean selectsAllColumns() {
         return indexes()
                 .anyMatch(i -> sql.tokenEquals(i, "*")
-                        && (sql.tokenEquals(i - 1, ".")
+                        && (sql.isQualified(i)
                                 || sql.tokenEquals(i - 1, ",")
                                 || sql.tokenEquals(i + 1, ",")
                                 || sql.isKeyword(i + 1, Set.of("FROM", "INTO"))));
@@ -329,7 +328,7 @@ public final class SqlCode {
         boolean hasSeveralTargets = sql.tokenEquals(verb, "TRUNCATE") || (!sql.isPostgres() && !isInsert);
         int targetsEnd = Math.min(end, sql.findKeyword(verb, group, Set.of("SET", "WHERE")));
         for (int i = verb + 1; i < targetsEnd; i++) {
-            if (word(i).isEmpty() || sql.isKeyword(i, WORDS_BEFORE_TARGET) || sql.tokenEquals(i + 1, ".")) {
+            if (word(i).isEmpty() || sql.isKeyword(i, WORDS_BEFORE_TARGET) || sql.isQualifier(i)) {
                 continue;
             }
             Name table = nameEndingAt(i);
@@ -369,9 +368,9 @@ public final class SqlCode {
             if (sql.tokenEquals(i, "ALIAS") || (sql.tokenEquals(i, "RETURN") && !returnsTriggerRow(i))) {
                 return null;
             }
-            boolean isRow = Set.of("new", "old").contains(word(i)) && !sql.tokenEquals(i - 1, ".");
+            boolean isRow = Set.of("new", "old").contains(word(i)) && !sql.isQualified(i);
             if (isRow) {
-                boolean hasColumn = sql.tokenEquals(i + 1, ".");
+                boolean hasColumn = sql.isQualifier(i);
                 int after = hasColumn ? i + 3 : i + 1;
                 int before = sql.tokenEquals(i - 1, ":") ? i - 2 : i - 1;
                 boolean startsStatement = before < 0

@@ -239,7 +239,7 @@ public final class RepeatAnalyzer {
                         && !sql.of(term.text()).containsKeyword(Set.of("NOT"));
                 if (!findsCopy && !term.span().containsChunkPlaceholder()) {
                     filters.add(IntStream.range(term.span().start(), term.span().end())
-                            .filter(i -> !sql.tokenEquals(i, ".") && !sql.tokenEquals(i + 1, "."))
+                            .filter(i -> !sql.tokenEquals(i, ".") && !sql.isQualifier(i))
                             .mapToObj(i -> sql.normalizedTokens(i, i + 1))
                             .toList());
                 }

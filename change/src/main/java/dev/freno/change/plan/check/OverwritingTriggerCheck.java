@@ -117,10 +117,11 @@ final class OverwritingTriggerCheck {
                 || views.stream().anyMatch(view -> queries.queriesOtherRows(use.sql(), use.token(), view))
                 || (readers.contains(nameAt(use.sql(), use.token()))
                         && use.sql().tokenEquals(use.token() + 1, "("));
+        List<SqlCode.Change> changes = source.changes();
         for (Use use : body.follow(readsTable)) {
             boolean isHarmless = body.isInCondition(use)
                     ? isHarmlessCondition(use, body.findBranches(use), table)
-                    : !body.isInWrite(use) || isRebuilt(use, source) || isHarmlessOperand(use, table);
+                    : !body.isInWrite(use) || isRebuilt(use, changes) || isHarmlessOperand(use, table);
             if (!isHarmless) {
                 return false;
             }
@@ -195,11 +196,11 @@ final class OverwritingTriggerCheck {
     }
 
     /** Whether the body both deletes from and inserts into each table that a statement writes. */
-    private static boolean isRebuilt(Use use, SqlCode source) {
+    private static boolean isRebuilt(Use use, List<SqlCode.Change> changes) {
         List<SqlCode.Change> written = new SqlCode(use.sql()).changes();
         return !written.isEmpty()
                 && written.stream()
-                        .allMatch(write -> source.changes().stream()
+                        .allMatch(write -> changes.stream()
                                 .filter(change -> change.table().equals(write.table()))
                                 .map(SqlCode.Change::event)
                                 .toList()

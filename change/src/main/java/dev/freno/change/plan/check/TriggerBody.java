@@ -5,8 +5,11 @@ import static dev.freno.change.plan.check.EmbeddedAssignment.nameAt;
 import dev.freno.change.plan.effects.SqlCode;
 import dev.freno.change.syntax.SqlTemplate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -89,37 +92,39 @@ final class TriggerBody {
     /** Returns the places that begin a value, and the later places that read it from a variable. */
     List<Use> follow(Predicate<Use> beginsValue) {
         List<Use> uses = new ArrayList<>();
+        Map<String, Set<Use>> queriesByVariable = new HashMap<>();
         for (int step = 0; step < steps.size(); step++) {
             SqlTemplate sql = steps.get(step).sql();
-            List<Use> earlier = List.copyOf(uses);
+            int firstUse = uses.size();
             for (int token = 0; token < sql.tokens.size(); token++) {
                 Use place = new Use(sql, token, step, null);
+                Set<Use> held = queriesByVariable.get(nameAt(sql, token));
                 if (beginsValue.test(place)) {
                     uses.add(place);
-                    continue;
+                } else if (held != null && readsVariable(place)) {
+                    held.forEach(query -> uses.add(new Use(sql, place.token(), place.step(), query)));
                 }
-                earlier.stream()
-                        .filter(source -> readsVariable(place, source))
-                        .map(Use::query)
-                        .distinct()
-                        .forEach(query -> uses.add(new Use(sql, place.token(), place.step(), query)));
             }
+            Set<Use> queries = new LinkedHashSet<>();
+            uses.subList(firstUse, uses.size()).forEach(use -> queries.add(use.query()));
+            for (String variable : findAssignedVariables(sql)) {
+                queriesByVariable
+                        .computeIfAbsent(variable, name -> new LinkedHashSet<>())
+                        .addAll(queries);
+            }
+            queriesByVariable.put("found", queries);
         }
         return uses;
     }
 
-    private static boolean readsVariable(Use place, Use source) {
+    private static boolean readsVariable(Use place) {
         SqlTemplate sql = place.sql();
         String name = nameAt(sql, place.token());
         if (name.isEmpty() || sql.tokenEquals(place.token() - 1, ".") || sql.tokenEquals(place.token() + 1, "(")) {
             return false;
         }
-        if (name.equals("found")) {
-            return place.step() == source.step() + 1;
-        }
-        return place.token() > 0
-                && !sql.assignedColumnIndexes().contains(place.token())
-                && findAssignedVariables(source.sql()).contains(name);
+        return name.equals("found")
+                || (place.token() > 0 && !sql.assignedColumnIndexes().contains(place.token()));
     }
 
     private static Set<String> findAssignedVariables(SqlTemplate sql) {

@@ -225,7 +225,8 @@ final class AddingTriggerCheck {
         if (isPlainInsert(statement)) {
             return readsTransitionTable(statement, trigger)
                     && !statement.sql().containsKeyword(WORDS_THAT_COMBINE_ROWS)
-                    && findAggregates(statement).isEmpty();
+                    && findAggregates(new SqlCode(withoutQueriesOfJsonKeys(statement.sql())))
+                            .isEmpty();
         }
         // An amount can be a variable, as after SELECT count(*) INTO amount FROM old_rows.
         Set<String> wordsBesideTransitionTables = statements.stream()
@@ -248,6 +249,30 @@ final class AddingTriggerCheck {
         }
         return IntStream.range(0, sql.tokens.size())
                 .noneMatch(i -> ADDITIVE_AGGREGATES.contains(nameAt(sql, i)) && sql.tokenEquals(i + 2, "DISTINCT"));
+    }
+
+    /** Leaves out {@code (SELECT jsonb_object_agg(…) FROM jsonb_each(…))}, which combines the keys of one row. */
+    private static SqlTemplate withoutQueriesOfJsonKeys(SqlTemplate statement) {
+        SqlTemplate rest = statement;
+        for (int open = statement.tokens.size() - 1; open >= 0; open--) {
+            if (rest.tokenEquals(open, "(")
+                    && rest.tokenEquals(open + 1, "SELECT")
+                    && queriesOnlyJsonKeys(rest, open)) {
+                rest = rest.of(rest.replaceTokens(open + 2, rest.findClosingParenthesis(open), "NULL"));
+            }
+        }
+        return rest;
+    }
+
+    private static boolean queriesOnlyJsonKeys(SqlTemplate sql, int open) {
+        int close = sql.findClosingParenthesis(open);
+        int from = sql.findKeyword(open, open, Set.of("FROM"));
+        return from < close
+                && IntStream.range(open + 2, close).noneMatch(i -> sql.tokenEquals(i, "SELECT"))
+                && IntStream.range(from, close)
+                        .filter(i -> sql.isKeyword(i, Set.of("FROM", "JOIN"))
+                                || (sql.tokenEquals(i, ",") && sql.tokens.get(i).group() == open))
+                        .allMatch(i -> nameAt(sql, i + 1).matches("jsonb?_each(_text)?"));
     }
 
     private boolean storesTotalOfTransitionTable(SqlCode statement, Routine trigger) throws SQLException {

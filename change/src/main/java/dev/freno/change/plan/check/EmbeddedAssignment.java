@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -18,6 +19,10 @@ import java.util.stream.IntStream;
  * @param end the index of the first token after the value
  */
 record EmbeddedAssignment(SqlTemplate statement, int column, int end) {
+    /** A key begins with a letter. In contrast, {@code '1'}, {@code '1 day'} and {@code 'P1D'} are amounts. */
+    private static final Pattern REMOVAL_OF_KEYS =
+            Pattern.compile("(\\S+ \\. )?\\S+( - '(?!PT?[-\\d])[A-Za-z_][\\w-]*')+");
+
     static List<EmbeddedAssignment> findAll(SqlTemplate statement) {
         // The assignments of an upsert are found once its DO UPDATE stands alone.
         int verb = statement.findKeyword(0, "UPDATE");
@@ -58,7 +63,13 @@ record EmbeddedAssignment(SqlTemplate statement, int column, int end) {
 
     /** Whether the assignment changes its column again each time, as {@code n = n + 1} and {@code path = path || '/'} do. */
     boolean accumulates() {
-        return readsOldValue() && valueTokens().anyMatch(this::isAccumulatingOperator);
+        return readsOldValue() && valueTokens().anyMatch(this::isAccumulatingOperator) && !onlyRemovesKeys();
+    }
+
+    /** Finds {@code data = data - 'key'}, which changes nothing the second time. */
+    boolean onlyRemovesKeys() {
+        return readsOldValue()
+                && REMOVAL_OF_KEYS.matcher(String.join(" ", normalizedValue())).matches();
     }
 
     /** Merging the same JSON object twice changes nothing, and the star of {@code count(*)} is no operator. */

@@ -319,6 +319,7 @@ final class OverwritingTriggerCheck {
         boolean isIdempotent = value.sql().isKeyword(1, Set.of("GREATEST", "LEAST", "COALESCE"))
                 || IntStream.of(assignment.column() + 3, assignment.column() + 5)
                         .anyMatch(i -> assignment.statement().isKeyword(i, Set.of("OR", "AND")))
+                || assignment.onlyRemovesKeys()
                 || isJsonMerge(assignment);
         return assignment.readsOldValue() && !assignment.accumulates() && !isIdempotent;
     }
@@ -377,6 +378,6 @@ final class OverwritingTriggerCheck {
     private static boolean combines(EmbeddedAssignment assignment, Use total) {
         boolean isAdditive = total.sql().isKeyword(total.token(), Set.of("COUNT", "SUM"))
                 && !total.sql().tokenEquals(total.token() + 2, "DISTINCT");
-        return assignment.readsOldValue() && assignment.accumulates() == isAdditive;
+        return assignment.readsOldValue() && !assignment.onlyRemovesKeys() && assignment.accumulates() == isAdditive;
     }
 }

@@ -380,6 +380,43 @@ abstract class PostgresTriggerContract extends EffectsContract {
         assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT * FROM tally");
     }
 
+    /** Regression: freno took the removal of a JSON key for a subtraction, and the keys of one row for several rows. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE documents SET data = data - 'cache' WHERE id IN (SELECT id FROM gone)",
+                "INSERT INTO documents SELECT id, (SELECT jsonb_object_agg(key, value) FROM jsonb_each(to_jsonb(gone)) WHERE key = 'id') FROM gone"
+            })
+    void statementTriggerThatHandlesJsonForEachRowRuns(String body) throws SQLException {
+        createDocumentsAndTrigger(body);
+
+        assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT id, data::text FROM documents ORDER BY 1, 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE documents SET id = id - '1'",
+                "UPDATE documents SET due = due - 'P1D'",
+                "UPDATE documents SET data = data - 'cache', id = d.c FROM (SELECT min(id) c FROM gone) d",
+                "INSERT INTO documents SELECT 1, (SELECT jsonb_object_agg(key, value) FROM jsonb_each('{}'), gone)",
+                "INSERT INTO documents SELECT 1, (SELECT jsonb_object_agg(key, value) FROM gone, jsonb_each(to_jsonb(gone)))",
+                "INSERT INTO documents SELECT count(*), (SELECT jsonb_object_agg(key, value) FROM jsonb_each('{}')) FROM gone"
+            })
+    void statementTriggerThatOnlyResemblesJsonForEachRowNeedsTheFlag(String body) throws SQLException {
+        createDocumentsAndTrigger(body);
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "--allow-triggers");
+    }
+
+    private void createDocumentsAndTrigger(String body) throws SQLException {
+        execute(
+                "CREATE TABLE documents (id INT, data JSONB, due TIMESTAMP)",
+                "INSERT INTO documents VALUES (50, jsonb_build_object('cache', 1, 'title', 2))");
+        createTrigger("AFTER DELETE ON orders REFERENCING OLD TABLE gone", body);
+    }
+
     private void createTallyAndTrigger(String firing, String body) throws SQLException {
         execute("CREATE TABLE tally (id INT UNIQUE, n INT, flag BOOL)", "INSERT INTO tally VALUES (1, 7, false)");
         execute("CREATE VIEW recent AS SELECT id FROM orders WHERE id > 10");

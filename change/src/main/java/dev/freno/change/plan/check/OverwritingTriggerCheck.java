@@ -24,6 +24,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -49,6 +51,9 @@ final class OverwritingTriggerCheck {
             };
         }
     }
+
+    private static final Pattern DIFFERS_FROM_QUERIED_COLUMN =
+            Pattern.compile("(IS DISTINCT FROM|< ?>|! ?=) \\( SELECT (\\w+ \\. )?(?<column>\\w+) FROM ");
 
     private final Catalog catalog;
     private final JobEffects effects;
@@ -120,7 +125,7 @@ final class OverwritingTriggerCheck {
         List<SqlCode.Change> changes = source.changes();
         for (Use use : body.follow(readsTable)) {
             boolean isHarmless = body.isInCondition(use)
-                    ? isHarmlessCondition(use, body.findBranches(use), table)
+                    ? isHarmlessCondition(use, body.findBranches(use), table) || isComparedWithAssignedColumn(use, body)
                     : !body.isInWrite(use) || isRebuilt(use, changes) || isHarmlessOperand(use, table);
             if (!isHarmless) {
                 return false;
@@ -250,6 +255,15 @@ final class OverwritingTriggerCheck {
     private static boolean isComparedWithStoredValue(Use use) {
         int first = use.origin() == null ? findOpeningOfQuery(use) : use.token();
         return textBefore(use.sql(), first).matches(".*[A-Za-z_\"] (IS DISTINCT FROM|< ?>|! ?=)");
+    }
+
+    /** Finds {@code IF recount <> (SELECT n FROM …)} in a body that assigns {@code n}. */
+    private static boolean isComparedWithAssignedColumn(Use use, TriggerBody body) {
+        SqlTemplate sql = use.sql();
+        Matcher comparison = DIFFERS_FROM_QUERIED_COLUMN.matcher(
+                String.join(" ", sql.normalizedTokens(use.token() + 1, sql.tokens.size())));
+        return comparison.lookingAt()
+                && body.findAssignedColumns().contains(nameAt(sql.of(comparison.group("column")), 0));
     }
 
     private static int findOpeningOfQuery(Use use) {

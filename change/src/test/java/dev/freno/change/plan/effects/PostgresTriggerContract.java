@@ -340,6 +340,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "FOR EACH ROW | IF EXISTS (SELECT FROM orders WHERE id > 10) THEN DELETE FROM tally; END IF",
                 "FOR EACH ROW | IF NOT EXISTS (SELECT FROM orders WHERE id > 10) THEN RETURN NULL; END IF; UPDATE tally SET flag = true",
                 "FOR EACH ROW | PERFORM FROM orders WHERE id > 10; IF FOUND THEN UPDATE tally SET flag = true; END IF",
+                "FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; IF c <> (SELECT n FROM tally) THEN UPDATE tally SET flag = true; END IF; END",
                 "FOR EACH ROW | UPDATE tally SET n = greatest(n, (SELECT count(*) FROM orders))",
                 "FOR EACH ROW | UPDATE tally SET flag = true WHERE EXISTS (SELECT FROM recent)",
                 "FOR EACH STATEMENT | UPDATE tally SET id = n, n = (SELECT count(*) FROM orders)",
@@ -370,6 +371,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "FOR EACH ROW | IF EXISTS (SELECT FROM orders WHERE id > 10) THEN RETURN NULL; END IF; DELETE FROM tally",
                 "FOR EACH ROW | IF EXISTS (SELECT FROM orders WHERE id > 10) THEN UPDATE tally SET n = 1; ELSE UPDATE tally SET n = 2; END IF",
                 "FOR EACH ROW | PERFORM FROM orders WHERE id > 10; IF NOT FOUND THEN DELETE FROM tally; END IF",
+                "FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; IF c <> (SELECT n FROM tally) THEN UPDATE tally SET n = c; END IF; END",
                 "FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders WHERE id > 10; IF c = 0 THEN DELETE FROM tally; END IF; END",
                 "FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; UPDATE tally SET n = c WHERE n <> c; END",
                 "FOR EACH ROW | INSERT INTO tally SELECT 1, count(*) FROM orders WHERE id > 10 ON CONFLICT (id) DO UPDATE SET n = excluded.n"

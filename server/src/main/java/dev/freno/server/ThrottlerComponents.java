@@ -129,7 +129,7 @@ record ThrottlerComponents(
                         background,
                         counters::onStoresChanged)));
         running.useSavedStandbys(sources::savedStandbysOf);
-        running.setConfigurationListener(formerStores::setConfiguredStores);
+        running.setConfigurationListener(sources::setConfiguredStores);
         return new ThrottlerComponents(stores, checker, counters, running, inventory, sources, background);
     }
 

@@ -25,8 +25,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>For example, the store shop is renamed to orders. Then orders adopts {@code shop.json}, and writes the name of its own file
  * to {@code shop.json.adopted}. A store that would read {@code shop.json} later reads {@code orders.json} instead, which has the
- * replicas that were found or retired since. That also applies if the store gets the name shop again. No file with known servers
+ * replicas that were found or retired since. That also applies if the store gets the name shop again. No store's file
  * is deleted, so a rollback finds them all.
+ *
+ * <p>Another store may overwrite {@code shop.json} before orders starts, so orders also adopts the copy that {@link StoreRenamings}
+ * has made for it.
  *
  * <p>Thread-safe.
  */
@@ -34,6 +37,9 @@ public final class FormerStoreFiles {
     private static final Logger LOG = LoggerFactory.getLogger(FormerStoreFiles.class);
 
     private static final String MARKER_SUFFIX = ".adopted";
+
+    /** The suffix of a copy that waits beside the file of a renamed store, until that store starts. */
+    static final String COPY_SUFFIX = ".renamed";
 
     /** The file names of the configured stores, without a suffix. */
     private volatile Set<String> configuredNames = Set.of();
@@ -48,7 +54,7 @@ public final class FormerStoreFiles {
         /**
          * Combines and saves the known servers, and returns whether they are on disk.
          *
-         * @param adopted the contents of the former stores' files, the newest first; never empty
+         * @param adopted the contents of the former stores' files, the store's copy first and then the newest; never empty
          * @param own the content of the store's own file; null if that file is missing, outdated or of another cluster
          */
         boolean save(List<T> adopted, @Nullable T own);
@@ -62,14 +68,21 @@ public final class FormerStoreFiles {
     }
 
     /**
-     * Calls the adopter if a former store of the same cluster has a newer file than the starting store. Skips damaged files. Blocks.
+     * Calls the adopter if a copy waits for the starting store, or if a former store of the same cluster has a newer file. Skips
+     * damaged files. Blocks.
      *
      * @param ownFile the file of the starting store, which need not exist
      */
     public <T> void adopt(Path ownFile, String suffix, Decoder<T> decoder, Adopter<T> adopter) {
         boolean isOwnCurrent = Files.exists(ownFile) && readSuccessor(ownFile) == null;
         Map<Path, T> adopted = new LinkedHashMap<>();
-        for (Path file : findCandidates(ownFile, suffix, isOwnCurrent)) {
+        Path copy = toCopy(ownFile);
+        Stream<Path> candidates = Stream.concat(
+                Stream.of(copy).filter(Files::exists), findCandidates(ownFile, suffix, isOwnCurrent).stream());
+        for (Path file : candidates.distinct().toList()) {
+            if (adopted.containsKey(copy) && !isOfFormerStore(file, suffix)) {
+                continue;
+            }
             try {
                 T content = decoder.decode(Files.readAllBytes(file));
                 if (content != null) {
@@ -82,7 +95,8 @@ public final class FormerStoreFiles {
         // A successor that is still configured may count other replicas than the starting store did.
         boolean keepsOwn = isOwnCurrent
                 || (Files.exists(ownFile)
-                        && !adopted.keySet().stream().allMatch(file -> isOfFormerStore(file, suffix)));
+                        && !adopted.keySet().stream()
+                                .allMatch(file -> file.equals(copy) || isOfFormerStore(file, suffix)));
         try {
             if (adopted.isEmpty()
                     || adopter.save(
@@ -125,12 +139,42 @@ public final class FormerStoreFiles {
 
     private void recordAdoption(Path ownFile, String suffix, Set<Path> adopted) throws IOException {
         Files.deleteIfExists(toMarker(ownFile));
+        deleteCopy(ownFile);
         for (Path file : adopted) {
             if (isOfFormerStore(file, suffix)) {
-                AtomicFiles.write(
-                        toMarker(file), String.valueOf(ownFile.getFileName()).getBytes(StandardCharsets.UTF_8));
+                writeMarker(file, ownFile);
             }
         }
+    }
+
+    private static void writeMarker(Path file, Path successor) throws IOException {
+        AtomicFiles.write(
+                toMarker(file), String.valueOf(successor.getFileName()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Leaves the known servers of a renamed store beside the file of its new name.
+     *
+     * @param replacesFile whether that file belongs to another renamed store, so that its servers must not be added to the copy
+     */
+    static void writeCopy(Path file, byte[] content, boolean replacesFile) throws IOException {
+        AtomicFiles.write(toCopy(file), content);
+        if (replacesFile) {
+            writeMarker(file, toCopy(file));
+        }
+    }
+
+    static void deleteCopy(Path file) throws IOException {
+        Files.deleteIfExists(toCopy(file));
+    }
+
+    /** Returns the copy that a store has not adopted yet, or else the store's file. */
+    static Path findLatestContent(Path file) {
+        return Files.exists(toCopy(file)) ? toCopy(file) : file;
+    }
+
+    private static Path toCopy(Path file) {
+        return file.resolveSibling(file.getFileName() + COPY_SUFFIX);
     }
 
     /** Follows the markers of several renamings. */
@@ -162,7 +206,7 @@ public final class FormerStoreFiles {
     }
 
     /** Returns 0 if the file does not exist. */
-    private static long readModifiedMillis(Path file) {
+    static long readModifiedMillis(Path file) {
         return file.toFile().lastModified();
     }
 }

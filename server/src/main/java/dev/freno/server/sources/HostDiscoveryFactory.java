@@ -5,9 +5,11 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.TimeSource;
 import dev.freno.server.config.HostDiscoverySettings;
+import dev.freno.server.config.StoreConfig;
 import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.net.fetch.HttpFetcher;
 import dev.freno.server.sources.HaProxyDiscovery.HaProxyStatsFetcher;
+import dev.freno.server.sources.replication.DiscoveryLogin;
 import dev.freno.server.sources.replication.KnownClusterFile;
 import dev.freno.server.sources.replication.ReplicationDiscovery;
 import dev.freno.server.sources.replication.SavedStandbys;
@@ -15,10 +17,12 @@ import io.vertx.core.Vertx;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +37,7 @@ public final class HostDiscoveryFactory implements AutoCloseable {
     private final ConnectionBudget connections;
     private final @Nullable Path knownServersDirectory;
     private final FormerStoreFiles formerStores;
+    private final StoreRenamings renamings;
     private final Supplier<Rules> rules;
     private final Map<StoreKey, KnownClusterFile> knownClusters = new ConcurrentHashMap<>();
     private final Map<String, SavedStandbys> savedStandbys = new ConcurrentHashMap<>();
@@ -83,11 +88,38 @@ public final class HostDiscoveryFactory implements AutoCloseable {
             FormerStoreFiles formerStores,
             Supplier<Rules> rules) {
         this.formerStores = formerStores;
+        this.renamings = new StoreRenamings(knownServersDirectory);
         this.knownServersDirectory = knownServersDirectory;
         this.rules = rules;
         this.connections = connections;
         this.moments = moments;
         this.fetcher = fetcher;
+    }
+
+    /** Prepares the files of known servers for a configuration. Must be called before any of its new stores starts. Blocks. */
+    public void setConfiguredStores(Map<StoreKey, StoreConfig> stores) {
+        formerStores.setConfiguredStores(stores.keySet());
+        Map<StoreKey, String> hostSettings = new HashMap<>();
+        stores.forEach((key, store) -> {
+            // Of the stores with a list, only those of PostgreSQL save servers.
+            if (store.source() instanceof HostDiscoverySettings.StaticList
+                    && !key.type().equals("postgresql")) {
+                return;
+            }
+            String database = store.kind() instanceof DiscoveryLogin login ? login.subscribedDatabase() : "";
+            hostSettings.put(key, key.type() + " " + database + " " + describeHostSettings(store.source()));
+        });
+        renamings.recordConfiguration(hostSettings);
+    }
+
+    private String describeHostSettings(HostDiscoverySettings settings) {
+        return switch (settings) {
+            case HostDiscoverySettings.StaticList fixed -> "list " + new TreeSet<>(fixed.hosts());
+            case HostDiscoverySettings.Replication replication -> "seeds " + new TreeSet<>(replication.seeds());
+            case HostDiscoverySettings.ProxySql proxy ->
+                "ProxySQL " + proxy.hostgroup() + " " + new TreeSet<>(proxy.addresses());
+            default -> create(settings).describe();
+        };
     }
 
     /** Returns the host discovery for these settings, without fetching any hosts yet. */

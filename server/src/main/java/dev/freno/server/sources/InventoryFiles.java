@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,12 +95,16 @@ public final class InventoryFiles implements AutoCloseable {
     /**
      * Adopts the hosts of the former stores that had this inventory, for a store that may have been renamed. One host must
      * match, too, because unrelated ProxySQL servers often have the same description. Blocks.
+     *
+     * @return the store's hosts after the adoption; null if nothing was adopted
      */
-    void adoptFilesOfFormerNames(StoreKey store, String source, DiscoveredHosts answer) {
+    @Nullable SavedHosts adoptFilesOfFormerNames(StoreKey store, String source, DiscoveredHosts answer) {
         Path file = findFile(store);
         if (file == null) {
-            return;
+            return null;
         }
+        // During a reload, the store that had this name may replace the entry in `latest` at any time.
+        AtomicReference<SavedHosts> merged = new AtomicReference<>();
         formerStores.<SavedHosts>adopt(
                 file,
                 SUFFIX,
@@ -110,11 +115,27 @@ public final class InventoryFiles implements AutoCloseable {
                     return isOfInventory ? saved : null;
                 },
                 (adopted, own) -> {
-                    latest.put(store, merge(source, Stream.concat(adopted.stream(), Stream.ofNullable(own))));
+                    SavedHosts all = merge(source, Stream.concat(adopted.stream(), Stream.ofNullable(own)));
+                    merged.set(all);
+                    latest.put(store, all);
                     unwritten.add(store);
                     write(store);
                     return !unwritten.contains(store);
                 });
+        return merged.get();
+    }
+
+    /** Deletes the copy for a store that has kept its hosts in memory through a renaming, because the copy would get outdated. */
+    void discardCopy(StoreKey store) {
+        Path file = findFile(store);
+        if (file != null) {
+            try {
+                FormerStoreFiles.deleteCopy(file);
+            } catch (IOException failed) {
+                // The store's next write reports a directory that is not writable.
+                LOG.debug("the copy of {} remains", file, failed);
+            }
+        }
     }
 
     private static SavedHosts merge(String source, Stream<SavedHosts> newestFirst) {

@@ -280,6 +280,9 @@ public final class StoreHostInventory {
      *     the inventory thread, and must not block
      */
     void addSubscriber(StoreKey name, HostProbeStatus user, Consumer<List<InstanceKey>> listener) {
+        if (keepsOmittedHosts && confirmedNanos != null && !name.equals(store)) {
+            context.files().discardCopy(name);
+        }
         store = name;
         reportedFailure = null; // Report failing host discovery once more after a reload.
         subscribers.put(user, listener);
@@ -410,13 +413,14 @@ public final class StoreHostInventory {
         lastFetchStartedNanos = now;
         servedFirstCheckNanos = plan.firstCheckNanos();
         Duration pause = confirmedNanos == null ? FIRST_RETRY : source.refreshInterval();
-        StoreKey storeToRestore = keepsOmittedHosts && members == null ? store : null;
+        StoreKey storeToRestore = keepsOmittedHosts && confirmedNanos == null ? store : null;
+        boolean hasMembers = members != null;
         try {
             long dueNanos = now
                     + (long) (pause.toNanos()
                             * (1 - JITTER + 2 * JITTER * context.random().nextDouble()));
             chooseExecutor(plan).execute(() -> {
-                Runnable applyResult = runFetch(now, plan, storeToRestore);
+                Runnable applyResult = runFetch(now, plan, storeToRestore, hasMembers);
                 Validity latest =
                         new Validity(isStatic ? Long.MAX_VALUE : dueNanos, source.addressesTestedUntilNanos());
                 context.inventoryThread().execute(() -> {
@@ -455,12 +459,15 @@ public final class StoreHostInventory {
     /**
      * Runs the blocking fetch, and returns the task that applies its result on the inventory thread.
      *
-     * @param storeToRestore the store whose saved hosts are read, too; null if the inventory already has members
+     * @param storeToRestore the store whose saved hosts are read, too; null after the first successful fetch
+     * @param hasMembers whether the inventory has hosts from before a reload, which are newer than the store's own file
      */
-    private Runnable runFetch(long startedNanos, DiscoveryPlan plan, @Nullable StoreKey storeToRestore) {
+    private Runnable runFetch(
+            long startedNanos, DiscoveryPlan plan, @Nullable StoreKey storeToRestore, boolean hasMembers) {
         try {
             DiscoveredHosts answer = source.fetchHosts(source.fetchTimeout(), plan.renewalQueue());
-            SavedHosts restored = storeToRestore == null ? SavedHosts.NONE : restoreHosts(storeToRestore, answer);
+            SavedHosts restored =
+                    storeToRestore == null ? SavedHosts.NONE : restoreHosts(storeToRestore, answer, hasMembers);
             return () -> onFetchSucceeded(answer, restored, startedNanos);
         } catch (FetchException e) {
             return () -> onFetchFailed(String.valueOf(e.getMessage()));
@@ -470,9 +477,12 @@ public final class StoreHostInventory {
         }
     }
 
-    private SavedHosts restoreHosts(StoreKey name, DiscoveredHosts answer) throws FetchException {
-        context.files().adoptFilesOfFormerNames(name, source.describe(), answer);
-        return context.files().read(name);
+    private SavedHosts restoreHosts(StoreKey name, DiscoveredHosts answer, boolean hasMembers) throws FetchException {
+        SavedHosts adopted = context.files().adoptFilesOfFormerNames(name, source.describe(), answer);
+        if (adopted != null) {
+            return adopted;
+        }
+        return hasMembers ? SavedHosts.NONE : context.files().read(name);
     }
 
     private void onFetchSucceeded(DiscoveredHosts answer, SavedHosts saved, long startedNanos) {
@@ -489,10 +499,12 @@ public final class StoreHostInventory {
             // After a reload, the new host discovery lists none of the store's previous hosts, so drop all of them.
             members = null;
         }
-        if (members == null && saved.belongTo(source, answer)) {
+        if (saved.belongTo(source, answer)) {
             lastListedMillis.putAll(saved.omittedSinceMillis());
             omittedSinceMillis.putAll(saved.omittedSinceMillis());
-            members = StoreHostList.fromSavedHosts(saved.lineages(), answer, nowNanos);
+            members = members == null
+                    ? StoreHostList.fromSavedHosts(saved.lineages(), answer, nowNanos)
+                    : members.withImportedHosts(saved.lineages(), answer, nowNanos);
         } else {
             members = StoreHostList.fromDiscoveredHosts(members, answer, nowNanos);
         }

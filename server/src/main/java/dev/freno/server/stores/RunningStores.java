@@ -28,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -62,7 +61,7 @@ public final class RunningStores implements AutoCloseable {
 
     private final StoreDependencies services;
     private volatile @Nullable BiFunction<StoreKey, String, SavedStandbys> savedStandbys;
-    private volatile Consumer<Set<StoreKey>> configurationListener = _ -> {};
+    private volatile Consumer<Map<StoreKey, StoreConfig>> configurationListener = _ -> {};
     /** The stores that answer checks. Reports read this map without the lock. */
     private final Map<StoreKey, StartedStore> serving = new ConcurrentHashMap<>();
 
@@ -137,9 +136,10 @@ public final class RunningStores implements AutoCloseable {
     public synchronized void start(List<StoreConfig> stores) {
         applicableMetrics.setConfiguredStores(stores);
         configured = indexByKey(stores);
-        configurationListener.accept(configured.keySet());
         services.shared().budget().setStoreCount(stores.size());
-        serving.putAll(startStores(buildStores(stores), List.of()));
+        List<RunningStore> newStores = buildStores(stores);
+        configurationListener.accept(configured);
+        serving.putAll(startStores(newStores, List.of()));
         updateStoreRegistry();
         timers.tickSoon();
     }
@@ -186,7 +186,7 @@ public final class RunningStores implements AutoCloseable {
         applicableMetrics.setConfiguredStores(latest);
         Map<StoreKey, StoreConfig> before = configured;
         configured = indexByKey(stores);
-        configurationListener.accept(configured.keySet());
+        configurationListener.accept(configured);
         List<StartedStore> removedStores = new ArrayList<>();
         removeMatchingStores(
                 pending,
@@ -275,8 +275,8 @@ public final class RunningStores implements AutoCloseable {
         savedStandbys = files;
     }
 
-    /** Sets the listener that receives the names of all configured stores, before any new store starts. */
-    public void setConfigurationListener(Consumer<Set<StoreKey>> listener) {
+    /** Sets the listener that receives all configured stores, before any new store starts. */
+    public void setConfigurationListener(Consumer<Map<StoreKey, StoreConfig>> listener) {
         configurationListener = listener;
     }
 

@@ -34,6 +34,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreHostInventoryTest {
     private static final InstanceKey ONE = new InstanceKey("db1", 3306);
@@ -437,6 +439,48 @@ class StoreHostInventoryTest {
         answers(0, ONE);
         files.close();
         assertThat(heard.getLast()).containsExactly(ONE, TWO, THREE);
+    }
+
+    /** Regression: the store that started first overwrote the hosts of the other, and a reload did not read them at all. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storesThatSwapNamesKeepAnOmittedReplica(boolean isReload, @TempDir Path directory) {
+        StoreKey orders = new StoreKey("mysql", "orders");
+        new StoreRenamings(directory).recordConfiguration(Map.of(MAIN, "a", orders, "b"));
+        restartAsOtherStore(directory, true);
+        answers(0, THREE);
+        StoreHostInventory formerOrders = inventory;
+        restart(directory);
+
+        new StoreRenamings(directory).recordConfiguration(Map.of(MAIN, "b", orders, "a"));
+        store = MAIN;
+        inventory = inventory(source);
+        answers(0, THREE);
+        assertThat(heard.getLast()).containsExactly(THREE);
+        store = orders;
+        inventory = inventory(source);
+        if (isReload) {
+            inventory.inheritHostsFrom(formerOrders);
+        }
+        answers(0, ONE);
+        files.close();
+        assertThat(heard.getLast()).containsExactly(ONE, TWO);
+    }
+
+    @Test
+    void storeThatIsRenamedInMemoryLeavesNoCopyThatWouldGetOutdated(@TempDir Path directory) {
+        StoreKey orders = new StoreKey("mysql", "orders");
+        new StoreRenamings(directory).recordConfiguration(Map.of(MAIN, "a"));
+        restart(directory);
+        answers(0, ONE, TWO);
+        restart(directory);
+        answers(0, ONE);
+        new StoreRenamings(directory).recordConfiguration(Map.of(orders, "a"));
+        Path copy = directory.resolve(AtomicFiles.toFileName(orders.toString()) + ".inventory.renamed");
+        assertThat(copy).exists();
+        inventory.addSubscriber(orders, new ScriptedProbes(), heard::add);
+        files.close();
+        assertThat(copy).doesNotExist();
     }
 
     @Test

@@ -78,4 +78,9 @@ public interface DiscoveryLogin {
             return retry;
         }
     }
+
+    /** Returns the database whose logical subscribers count as replicas; empty if the replicas do not depend on a database. */
+    default String subscribedDatabase() {
+        return "";
+    }
 }

@@ -131,6 +131,15 @@ public final class KnownClusterFile {
     }
 
     /**
+     * Returns the known cluster for a starting store. Holds the lock from the adoption to the read, because during a reload the
+     * store that had this name still writes its own cluster.
+     */
+    synchronized KnownCluster readAtStoreStart(List<InstanceKey> seeds) throws IOException {
+        adoptFileOfFormerName(seeds);
+        return read();
+    }
+
+    /**
      * Adopts the newest file that a former store with the same seeds has left. A store that was renamed thus still knows the
      * replicas that are disconnected. A store without a file also adopts that of a configured store with the same seeds.
      */

@@ -119,8 +119,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
         }
         try {
             if (cluster == null) {
-                file.adoptFileOfFormerName(settings.seeds());
-                cluster = file.read();
+                cluster = file.readAtStoreStart(settings.seeds());
                 standbys.set(cluster.standbys());
             }
             return search(cluster, renewals);

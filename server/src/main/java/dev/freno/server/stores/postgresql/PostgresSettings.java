@@ -85,6 +85,11 @@ record PostgresSettings(
     }
 
     @Override
+    public String subscribedDatabase() {
+        return database;
+    }
+
+    @Override
     public PostgresSettings withoutMetrics() {
         return new PostgresSettings(user, password, database, tls, 0, 0, List.of(), Set.of(), false, logins);
     }

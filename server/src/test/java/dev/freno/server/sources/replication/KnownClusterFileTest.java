@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
+import dev.freno.server.sources.FormerStoreFiles;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.sources.StoreRenamings;
 import dev.freno.server.topology.ServerIdentity;
 import dev.freno.server.topology.ServerMatcher;
 import java.io.IOException;
@@ -126,6 +128,31 @@ class KnownClusterFileTest {
         KnownClusterFile restarted = new KnownClusterFile(directory, new StoreKey("mysql", "orders"));
         restarted.adoptFileOfFormerName(CLUSTER.seeds());
         assertThat(restarted.read()).as("after the replica was retired").isEqualTo(first);
+    }
+
+    /** Regression: the store that started first overwrote the file that the other store needed. */
+    @Test
+    void storesThatSwapNamesKeepTheirServers() throws IOException {
+        StoreKey orders = new StoreKey("mysql", "orders");
+        KnownCluster other = new KnownCluster(
+                List.of(new InstanceKey("other", 3306)), List.of(), Map.of(), Map.of(), Set.of(), KnownStandbys.NONE);
+        FormerStoreFiles formerStores = new FormerStoreFiles();
+        formerStores.setConfiguredStores(Set.of(STORE, orders));
+        KnownClusterFile shopFile = new KnownClusterFile(directory, STORE, formerStores);
+        KnownClusterFile ordersFile = new KnownClusterFile(directory, orders, formerStores);
+        new StoreRenamings(directory).recordConfiguration(Map.of(STORE, "vip", orders, "other"));
+        assertThat(shopFile.write(CLUSTER)).isNull();
+        assertThat(ordersFile.write(other)).isNull();
+
+        new StoreRenamings(directory).recordConfiguration(Map.of(STORE, "other", orders, "vip"));
+        assertThat(shopFile.readAtStoreStart(other.seeds())).isEqualTo(other);
+        assertThat(ordersFile.readAtStoreStart(CLUSTER.seeds())).isEqualTo(CLUSTER);
+
+        // An earlier release does not update the index when names are swapped.
+        new StoreRenamings(directory).recordConfiguration(Map.of(STORE, "vip", orders, "other"));
+        assertThat(new KnownClusterFile(directory, orders, formerStores).readAtStoreStart(CLUSTER.seeds()))
+                .as("with an outdated index")
+                .isEqualTo(CLUSTER);
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.freno.server.json.JsonFields;
 import dev.freno.server.json.JsonWriter;
 import dev.freno.server.sources.FormerStoreFiles;
 import dev.freno.server.sources.KnownStandbys;
+import dev.freno.server.sources.StoreRenamings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,6 +161,63 @@ class SavedStandbysTest {
                         .load(0)
                         .get())
                 .isEqualTo(expecting(DB2, DB3));
+    }
+
+    /** Restarts the node with these stores and their host settings. */
+    private void restartWith(Map<StoreKey, String> hostSettings) {
+        formerStores.setConfiguredStores(hostSettings.keySet());
+        new StoreRenamings(directory).recordConfiguration(hostSettings);
+    }
+
+    /** Regression: the renamed store allowed writes beside the cut-off db2. */
+    @Test
+    void renamedStoreKeepsItsStandbysWhenItsOldNameIsReused() throws IOException {
+        restartWith(Map.of(SHOP, "old", REPORTS, "old"));
+        probe(open(SHOP, "7"), expecting(DB2));
+        probe(open(REPORTS, "7"), expecting(DB3));
+        restartWith(Map.of(SHOP, "new", RENAMED, "old", REPORTS, "old"));
+        assertThat(open(REPORTS, "7").load(0).get()).as("an unchanged store").isEqualTo(expecting(DB3));
+        assertThat(open(SHOP, "8").load(0).get()).isEqualTo(KnownStandbys.NONE);
+        assertThat(open(RENAMED, "7").load(0).get()).isEqualTo(expecting(DB2));
+
+        probe(open(RENAMED, "7"), expecting());
+        restartWith(Map.of(SHOP, "old", REPORTS, "old", new StoreKey("postgresql", "next"), "new"));
+        assertThat(open(SHOP, "7").load(0).get())
+                .as("after db2 was retired and the cutover undone")
+                .isEqualTo(expecting());
+    }
+
+    @Test
+    void storesOfOneClusterThatSwapNamesEachKeepOnlyTheirOwnStandbys() throws IOException {
+        restartWith(Map.of(SHOP, "a", REPORTS, "b"));
+        probe(open(SHOP, "7"), expecting(DB2));
+        probe(open(REPORTS, "7"), expecting(DB3));
+        restartWith(Map.of(SHOP, "b", REPORTS, "a"));
+        assertThat(open(SHOP, "7").load(0).get()).isEqualTo(expecting(DB3));
+        assertThat(open(REPORTS, "7").load(0).get()).isEqualTo(expecting(DB2));
+        try (Stream<Path> files = Files.list(directory.resolve("standbys-7"))) {
+            assertThat(files).as("no copy or marker remains").hasSize(2);
+        }
+    }
+
+    @Test
+    void storeThatIsRenamedAgainBeforeItsFirstProbeKeepsItsStandbys() throws IOException {
+        restartWith(Map.of(SHOP, "old"));
+        probe(open(SHOP, "7"), expecting(DB2));
+        restartWith(Map.of(SHOP, "new", REPORTS, "old"));
+        restartWith(Map.of(SHOP, "new", RENAMED, "old"));
+        assertThat(open(RENAMED, "7").load(0).get()).isEqualTo(expecting(DB2));
+    }
+
+    @Test
+    void storesOfOneClusterWhoseListsChangeGetNoStandbyOfEachOther() throws IOException {
+        restartWith(Map.of(SHOP, "a", REPORTS, "b"));
+        probe(open(SHOP, "7"), expecting(DB2));
+        probe(open(REPORTS, "7"), expecting(DB3));
+        restartWith(Map.of(SHOP, "c", REPORTS, "d", RENAMED, "e"));
+        assertThat(open(SHOP, "7").load(0).get()).isEqualTo(expecting(DB2));
+        assertThat(open(REPORTS, "7").load(0).get()).isEqualTo(expecting(DB3));
+        assertThat(open(RENAMED, "7").load(0).get()).isEqualTo(KnownStandbys.NONE);
     }
 
     private SavedStandbys startNode(KnownStandbys found) throws IOException {

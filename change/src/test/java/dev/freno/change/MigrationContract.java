@@ -85,26 +85,53 @@ interface MigrationContract {
         assertThat(database().countRows("items")).isEqualTo(900);
     }
 
-    /** Regression: the job continued in the new order, so it skipped some rows, and changed others twice. */
-    @Test
-    default void updateStopsIfAMigrationReordersItsKey() throws SQLException {
+    private ChangeJob startJobAndReorderItsKey(ChangeTask task) throws SQLException {
         database()
                 .executeSql(
                         "CREATE TABLE carts (id VARCHAR(9) PRIMARY KEY, n INT)",
                         "INSERT INTO carts SELECT CONCAT(CASE WHEN n > 500 THEN 'B' ELSE 'a' END, n), 0 FROM numbers");
-        ChangeJob job = database().createJob(new ChangeTask.Update("carts", "n = n + 1", "true"));
+        ChangeJob job = database().createJob(task);
         ConcurrentWritesFixture.runOneChunk(job);
         database()
                 .executeSql(
                         database().isPostgres()
                                 ? "ALTER TABLE carts ALTER id TYPE VARCHAR(9) COLLATE \"C\""
                                 : "ALTER TABLE carts MODIFY id VARCHAR(9) COLLATE utf8mb4_bin");
+        return job;
+    }
+
+    /** Regression: the job continued in the new order, so it skipped some rows, and changed others twice. */
+    @Test
+    default void updateStopsIfAMigrationReordersItsKey() throws SQLException {
+        ChangeJob job = startJobAndReorderItsKey(new ChangeTask.Update("carts", "n = n + 1", "true"));
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> ConcurrentWritesFixture.runToEnd(job))
                 .withMessageContaining("cannot continue");
 
         assertThat(database().countRows("carts WHERE n = 0")).isEqualTo(900);
+    }
+
+    /** Regression: the job ended before its next check of the table was due, and reported success with rows left. */
+    @Test
+    default void purgeStopsIfAMigrationReordersItsKey() throws SQLException {
+        ChangeJob job = startJobAndReorderItsKey(new ChangeTask.Delete("carts", "n = 0", null));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> ConcurrentWritesFixture.runToEnd(job))
+                .withMessageContaining("another type or collation");
+    }
+
+    /** Regression: chunks without a matching row did not check the table. */
+    @Test
+    default void updateThatFindsNoFurtherRowStopsIfAMigrationReordersItsKey() throws SQLException {
+        String condition = "id LIKE 'a%' AND EXISTS (SELECT 1 FROM numbers WHERE numbers.n = LENGTH(carts.id))";
+        ChangeJob job = startJobAndReorderItsKey(new ChangeTask.Update("carts", "n = 1", condition));
+        database().executeSql("DELETE FROM numbers");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> ConcurrentWritesFixture.runToEnd(job))
+                .withMessageContaining("another type or collation");
     }
 
     @Test

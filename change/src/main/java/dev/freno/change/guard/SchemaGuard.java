@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  * stable, and a chunk that a migration has overtaken can still be rolled back.
  *
  * <p>A plain purge, whose condition reads only the row, deletes the same rows whatever else the table has. It is checked
- * once a second, and every other job in each chunk.
+ * once a second and in its last chunk, and every other job in each chunk.
  *
  * <p>Not thread-safe.
  */
@@ -78,12 +78,13 @@ public final class SchemaGuard {
      * Confirms the definitions within the open transaction.
      *
      * @param hasOneSnapshot whether the transaction runs in {@code REPEATABLE READ}
+     * @param isLastChunk whether no rows follow, which can also be the effect of a migration that has reordered the key
      */
-    public void confirm(Connection connection, boolean hasOneSnapshot) throws SQLException {
+    public void confirm(Connection connection, boolean hasOneSnapshot, boolean isLastChunk) throws SQLException {
         if (hasOneSnapshot && dialect.wasTableRewrittenSinceSnapshot(connection)) {
             throw new RepeatChunkException("a table was rewritten after the chunk's snapshot was taken", null);
         }
-        if (isPlainPurge && System.nanoTime() - checkedNanos < PURGE_CHECK_NANOS) {
+        if (isPlainPurge && !isLastChunk && System.nanoTime() - checkedNanos < PURGE_CHECK_NANOS) {
             return;
         }
         if (!definitions.equals(TableDefinitions.describe(connection, dialect, tables))

@@ -244,6 +244,7 @@ public final class ChunkExecutor {
     private long changeChunk(LockedRows.Attempt attempt) throws SQLException {
         Checkpoint before = checkpoint;
         Chunker.Chunk chunk = attempt.chunk();
+        boolean isLast = chunk.after().finished();
         ChunkRows candidates = chunk.rows();
         long searchStartNanos = System.nanoTime();
         ChunkRows rows = candidates == null || before.list() != null ? candidates : writer.narrow(candidates);
@@ -252,7 +253,7 @@ public final class ChunkExecutor {
             boolean hasExaminedRows = candidates != null || attempt.origin() == LockedRows.Origin.PROBED;
             JobPosition position = hasExaminedRows ? chunk.after().addChunkRowCounts(0, List.of(), 0) : chunk.after();
             Checkpoint next = before.withProgress(position, before.list(), attempt.postponed());
-            checkpoint = transactions.runAndCommit(false, connection -> saveCheckpoint(connection, next));
+            checkpoint = writer.runEmpty(isLast, connection -> saveCheckpoint(connection, next));
             if (hasExaminedRows && attempt.hasFullSize()) {
                 size.adaptToLastChunk(Duration.ofNanos(searchNanos - networkNanos), 0);
             }
@@ -262,7 +263,7 @@ public final class ChunkExecutor {
         ChunkWriter.Request request = new ChunkWriter.Request(
                 rows, chunk.maxRows(), size.rowsPerChunk(), list == null ? null : list.checksum());
 
-        CommittedChunk committed = writer.run(request, (connection, result, withQueryRows) -> {
+        CommittedChunk committed = writer.run(request, isLast, (connection, result, withQueryRows) -> {
             if (result.tables().stream().anyMatch(count -> count.rows() > 0)) {
                 touched.include(plan, rows, keysPassed(before, chunk.after()));
             }

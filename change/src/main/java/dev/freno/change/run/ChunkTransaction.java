@@ -83,12 +83,22 @@ final class ChunkTransaction {
         return filter.narrow(candidates, needsRepeatableRead);
     }
 
+    /** Commits a chunk that has no matching row. Only the last one is worth a check of the tables' definitions. */
+    <T> T runEmpty(boolean isLastChunk, TransactionRunner.TransactionBody<T> saveCheckpoint) throws SQLException {
+        return transactions.runAndCommit(false, connection -> {
+            if (isLastChunk) {
+                schema.confirm(connection, false, true);
+            }
+            return saveCheckpoint.run(connection);
+        });
+    }
+
     /**
      * Changes the rows of a chunk, and commits. After an exception, the caller must roll back.
      *
      * @throws RepeatChunkException if the same chunk should be tried again at once
      */
-    <T> T run(ChunkWriter.Request request, BeforeCommit<T> beforeCommit) throws SQLException {
+    <T> T run(ChunkWriter.Request request, boolean isLastChunk, BeforeCommit<T> beforeCommit) throws SQLException {
         try {
             boolean locksFirst = shouldLockFirst(request);
             boolean hasOneSnapshot = needsRepeatableRead && !locksFirst;
@@ -98,7 +108,7 @@ final class ChunkTransaction {
             sql.prepareTransaction(transactions.connection(), request.rows());
             if (!canRollBack) {
                 transactions.requireWritableServer();
-                schema.confirm(transactions.connection(), false);
+                schema.confirm(transactions.connection(), false, isLastChunk);
             }
             long lockNanos = lockRows(request, locksFirst);
             withQueries.beginChunk(transactions.connection());
@@ -108,7 +118,7 @@ final class ChunkTransaction {
             if (canRollBack) {
                 transactions.notifyChunkObserver();
                 repeatIfLockTimeoutWasSwallowed(result);
-                schema.confirm(transactions.connection(), hasOneSnapshot);
+                schema.confirm(transactions.connection(), hasOneSnapshot, isLastChunk);
             }
             T saved = beforeCommit.run(transactions.connection(), result.plusNanos(lockNanos), rowsOfWithQueries);
             transactions.commit();

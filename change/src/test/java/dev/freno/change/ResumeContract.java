@@ -410,6 +410,38 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
         assertThat(runToEnd(createCommand(RESUME, SET_FLAG)).changed()).isEqualTo(300);
     }
 
+    /** Regression: the job continued at a local time that the migration had shifted, and skipped rows. */
+    @Test
+    void checkpointIsUnusableAfterItsKeyHasGainedATimeZone() throws SQLException {
+        executeSql(
+                "CREATE TABLE flags (id INT, flag INT, due " + inDialect("TIMESTAMP", "DATETIME")
+                        + ", PRIMARY KEY (due, id))",
+                "INSERT INTO flags SELECT n, 0, '2020-01-01' FROM numbers");
+        stopAfterOneChunk(SET_FLAG);
+        executeSql("ALTER TABLE flags "
+                + inDialect("ALTER due TYPE TIMESTAMPTZ USING due AT TIME ZONE 'Asia/Tokyo'", "MODIFY due TIMESTAMP"));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createCommand(RESUME, SET_FLAG)))
+                .withMessageContaining("another type or collation");
+    }
+
+    /** Regression: citext has the collation of a text, but another order, so the job skipped rows. */
+    @Test
+    void checkpointIsUnusableAfterItsKeyHasBegunToIgnoreCase() throws SQLException {
+        executeSql(
+                "CREATE TABLE flags (id VARCHAR(9) " + inDialect("", "COLLATE utf8mb4_bin") + " PRIMARY KEY, flag INT)",
+                "INSERT INTO flags SELECT CONCAT(CASE WHEN n > 500 THEN 'B' ELSE 'a' END, n), 0 FROM numbers");
+        stopAfterOneChunk(SET_FLAG);
+        executeSql(inDialect(
+                "CREATE EXTENSION IF NOT EXISTS citext; ALTER TABLE flags ALTER id TYPE citext",
+                "ALTER TABLE flags MODIFY id VARCHAR(9) COLLATE utf8mb4_general_ci"));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createCommand(RESUME, SET_FLAG)))
+                .withMessageContaining("another type or collation");
+    }
+
     @Test
     void updateResumesAfterItsKeyHasBecomeWider() throws SQLException {
         createFlags();

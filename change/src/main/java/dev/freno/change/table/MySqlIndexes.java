@@ -123,7 +123,8 @@ final class MySqlIndexes {
     private static String describeSortOrder(int sqlType, String type, String collation) {
         return switch (sqlType) {
             case Types.DECIMAL -> "number";
-            case Types.TIMESTAMP -> "time";
+            // A conversion from or to TIMESTAMP can shift the values, by the time zone of the migration's session.
+            case Types.TIMESTAMP -> type.equals("TIMESTAMP") ? "instant" : "time";
             case Types.VARBINARY -> "binary";
             // Newer servers call the character set utf8 utf8mb3.
             default -> collation.isEmpty() ? type : collation.replace("utf8mb3_", "utf8_");

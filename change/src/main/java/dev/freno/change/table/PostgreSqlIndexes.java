@@ -18,11 +18,16 @@ final class PostgreSqlIndexes {
      * Returns one row per key column of each B-tree index, without {@code INCLUDE} columns. The comparison operators
      * are read from the index's operator class and qualified with their schema, because operators such as those of
      * {@code citext} may not be on the {@code search_path}.
+     *
+     * <p>{@code sort_order} stays the same if a type only becomes wider. It also changes with a type that an extension sorts,
+     * and with a time zone, because that conversion can shift the values.
      */
     private static final String INDEX_PARTS = """
             SELECT i.relname AS index, indisprimary, indisunique, quote_ident(attname) AS name, attnotnull,
               format_type(atttypid, atttypmod) AS type,
-              coalesce(collname::text, (SELECT typcategory::text FROM pg_type WHERE oid = atttypid)) AS sort_order,
+              concat_ws(' ', coalesce(collname::text, (SELECT typcategory::text FROM pg_type WHERE oid = atttypid)),
+                CASE WHEN opcname = 'timestamptz_ops' OR opcnamespace <> 'pg_catalog'::regnamespace THEN opcname END)
+                AS sort_order,
               opcdefault AND collation_id = attcollation AS has_default_order,
               options = indoption[0] AND options IN (0, 3) AS has_same_direction,
               (SELECT string_agg(CASE WHEN nspname = 'pg_catalog' THEN oprname

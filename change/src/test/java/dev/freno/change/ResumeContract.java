@@ -442,6 +442,21 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
                 .withMessageContaining("another type or collation");
     }
 
+    /** Regression: the conversion keeps the order, but the job refused to resume. */
+    @Test
+    void updateResumesAfterItsTextKeyCanHoldMoreCharacters() throws SQLException {
+        createFlags();
+        executeSql("ALTER TABLE flags "
+                + inDialect("ALTER id TYPE VARCHAR(9)", "MODIFY id VARCHAR(9) COLLATE utf8_general_ci"));
+        stopAfterOneChunk(INCREMENT);
+        executeSql("ALTER TABLE flags "
+                + inDialect("ALTER id TYPE TEXT", "MODIFY id VARCHAR(9) COLLATE utf8mb4_general_ci"));
+
+        runToEnd(createCommand(RESUME, INCREMENT));
+
+        assertThat(countRows("flags WHERE flag = 10")).isEqualTo(300);
+    }
+
     @Test
     void updateResumesAfterItsKeyHasBecomeWider() throws SQLException {
         createFlags();

@@ -126,8 +126,8 @@ final class MySqlIndexes {
             // A conversion from or to TIMESTAMP can shift the values, by the time zone of the migration's session.
             case Types.TIMESTAMP -> type.equals("TIMESTAMP") ? "instant" : "time";
             case Types.VARBINARY -> "binary";
-            // Newer servers call the character set utf8 utf8mb3.
-            default -> collation.isEmpty() ? type : collation.replace("utf8mb3_", "utf8_");
+            // The collations of utf8, utf8mb3 and utf8mb4 sort their common characters alike.
+            default -> collation.isEmpty() ? type : collation.replaceFirst("^utf8mb[34]_", "utf8_");
         };
     }
 

@@ -457,6 +457,20 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
         assertThat(countRows("flags WHERE flag = 10")).isEqualTo(300);
     }
 
+    /** Regression: PostgreSQL rejected the saved key 100.00 as an integer, and each run failed without naming a way out. */
+    @Test
+    void purgeResumesAfterItsKeyHasLostItsDecimals() throws SQLException {
+        createFlags();
+        String purge = "DELETE FROM flags WHERE flag = 0";
+        executeSql("ALTER TABLE flags " + inDialect("ALTER id TYPE NUMERIC(9, 2)", "MODIFY id DECIMAL(9, 2)"));
+        stopAfterOneChunk(purge);
+        executeSql("ALTER TABLE flags " + inDialect("ALTER id TYPE BIGINT", "MODIFY id BIGINT"));
+
+        runToEnd(createCommand(AUTOMATIC, purge));
+
+        assertThat(countRows("flags")).isZero();
+    }
+
     @Test
     void updateResumesAfterItsKeyHasBecomeWider() throws SQLException {
         createFlags();

@@ -215,7 +215,6 @@ final class ResumeCheck {
         return lacksKeyList() ? "it has no key list, which its statement needs" : "";
     }
 
-    /** A checkpoint from before 2.0 does not name the key's order, so only a key that cannot be compared shows a migration. */
     private boolean hasKeyOfOtherType() throws SQLException {
         String doneTo = checkpoint.position().doneTo();
         return doneTo != null
@@ -223,9 +222,15 @@ final class ResumeCheck {
                 && plan.key().isUnique()
                 && hasPositionInPlannedTable()
                 && keyColumns(checkpoint, plan).equals(plan.key().columnNamesForCheckpoint())
-                && (checkpoint.keyOrder().isEmpty()
-                        ? !plan.key().isComparableWith(connection, RowKey.decode(doneTo))
-                        : !checkpoint.keyOrder().equals(plan.key().describeSortOrder()));
+                && (hasKeyOfOtherOrder(checkpoint, plan)
+                        || !plan.key().isComparableWith(connection, RowKey.decode(doneTo)));
+    }
+
+    /** Returns whether the checkpoint's key columns are sorted differently now. Checkpoints from before 2.0 cannot tell. */
+    static boolean hasKeyOfOtherOrder(Checkpoint checkpoint, ChangePlan plan) {
+        return !checkpoint.keyOrder().isEmpty()
+                && checkpoint.keyColumns().equals(plan.key().columnNamesForCheckpoint())
+                && !checkpoint.keyOrder().equals(plan.key().describeSortOrder());
     }
 
     /**

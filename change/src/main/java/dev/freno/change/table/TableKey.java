@@ -444,7 +444,10 @@ public final class TableKey {
      * @param connection a connection in a transaction
      */
     public boolean isComparableWith(Connection connection, RowKey saved) throws SQLException {
-        if (saved.parts().size() != columns.size()) {
+        if (saved.parts().size() != columns.size()
+                || IntStream.range(0, columns.size())
+                        .anyMatch(i -> columns.get(i).isWholeNumber()
+                                && saved.parts().get(i).contains("."))) {
             return false;
         }
         Savepoint before = connection.setSavepoint();

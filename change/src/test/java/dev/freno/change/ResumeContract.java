@@ -471,6 +471,16 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
         assertThat(countRows("flags")).isZero();
     }
 
+    /** Regression: as text, that limit selected other rows, so the advice had rows changed twice. */
+    @Test
+    void questionAdvisesNoLimitAfterTheKeyWasReordered() throws SQLException {
+        createFlags();
+        stopAfterOneChunk(INCREMENT);
+        executeSql("ALTER TABLE flags " + inDialect("ALTER id TYPE VARCHAR(9)", "MODIFY id VARCHAR(9)"));
+
+        assertThat(assertAsks(AUTOMATIC, INCREMENT + " AND flag >= 0")).hasMessageNotContaining("is above");
+    }
+
     @Test
     void updateResumesAfterItsKeyHasBecomeWider() throws SQLException {
         createFlags();

@@ -110,8 +110,10 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
     }
 
     private String describeRemainingRows() throws SQLException {
-        String key = saved.checkpoint().postponed().isEmpty() ? formatLastKey() : "";
-        return key.isEmpty() ? "" : "(" + ResumeCheck.keyColumns(saved.checkpoint(), plan) + ") is above (" + key + ")";
+        Checkpoint checkpoint = saved.checkpoint();
+        boolean isLimit = checkpoint.postponed().isEmpty() && !ResumeCheck.hasKeyOfOtherOrder(checkpoint, plan);
+        String key = isLimit ? formatLastKey() : "";
+        return key.isEmpty() ? "" : "(" + ResumeCheck.keyColumns(checkpoint, plan) + ") is above (" + key + ")";
     }
 
     private String formatLastKey() throws SQLException {

@@ -391,7 +391,7 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> runToEnd(createCommand(RESUME, SET_FLAG)))
-                .withMessageContainingAll("another type or collation", "--restart");
+                .withMessageContainingAll("another type or collation", "former order up to ('100')", "--restart");
     }
 
     @Test

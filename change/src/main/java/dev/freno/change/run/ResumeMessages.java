@@ -71,7 +71,9 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
     JobStoppedException explainUnusableCheckpoint(String problem, boolean mayUseLastKey, JobOptions options)
             throws SQLException {
         String rest = mayUseLastKey ? describeRemainingRows() : "";
+        String formerKey = mayUseLastKey || !saved.checkpoint().postponed().isEmpty() ? "" : formatLastKey();
         return new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
+                + (formerKey.isEmpty() ? "" : ". The job had followed the former order up to (" + formerKey + ")")
                 + ". Nothing was changed now. To start at the first row, "
                 + (options.isCommand() ? "add --restart" : "give the job another name")
                 + (plan.repeatSafety().mayAccumulate()

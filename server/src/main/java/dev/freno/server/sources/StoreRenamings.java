@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Copies the known servers of a renamed store for its new name, before another store can overwrite them under the old name. A
- * store counts as renamed if one name has lost its host settings since the last configuration, and another name has gained them.
+ * store counts as renamed if one name has lost its host settings since the last configuration, and another name has gained them. A
+ * new store also gets the servers of an unchanged store with the same host settings.
  *
  * <p>For example, a cutover renames shop to shop_old, and points shop at a new cluster. Then {@code shop.json} is copied to
  * {@code shop_old.json.renamed}, which shop_old {@linkplain FormerStoreFiles#adopt adopts} and deletes when it starts. So each
@@ -87,39 +89,52 @@ public final class StoreRenamings {
 
     private static void copyFilesOfRenamedStores(Path directory, Map<String, String> before, Map<String, String> after)
             throws IOException {
-        Map<String, List<String>> newNamesByHash = after.keySet().stream()
-                .filter(name -> !Objects.equals(after.get(name), before.get(name)))
-                .collect(Collectors.groupingBy(after::get));
-        Set<String> oldNames = before.keySet().stream()
-                .filter(name -> !Objects.equals(before.get(name), after.get(name))
-                        && newNamesByHash.containsKey(before.get(name)))
+        Predicate<String> isUnchanged = name -> Objects.equals(before.get(name), after.get(name));
+        Set<String> movedHashes = before.keySet().stream()
+                .filter(isUnchanged.negate())
+                .map(before::get)
                 .collect(Collectors.toSet());
-        if (oldNames.isEmpty()) {
-            return;
-        }
-        Map<Path, Path> sourcesByTarget = new HashMap<>();
-        for (Path file : listFiles(directory)) {
-            Matcher name = STORE_FILE.matcher(String.valueOf(file.getFileName()));
-            if (name.matches() && oldNames.contains(name.group(1))) {
-                Path source = FormerStoreFiles.findLatestContent(file.resolveSibling(name.group(1) + name.group(2)));
-                for (String newName : newNamesByHash.getOrDefault(before.get(name.group(1)), List.of())) {
-                    sourcesByTarget.merge(
-                            file.resolveSibling(newName + name.group(2)),
-                            source,
-                            BinaryOperator.maxBy(Comparator.comparingLong(FormerStoreFiles::readModifiedMillis)));
-                }
+        // An unchanged store may ignore other hosts, so its servers only go to a new store that has no better source.
+        Map<String, String> sources = new HashMap<>(before);
+        sources.keySet().removeIf(isUnchanged.and(name -> movedHashes.contains(before.get(name))));
+        Map<String, List<String>> newNamesByHash = after.keySet().stream()
+                .filter(isUnchanged.negate())
+                .filter(name -> !before.containsKey(name) || movedHashes.contains(after.get(name)))
+                .collect(Collectors.groupingBy(after::get));
+        // If two stores swap names, each source may also be a target, so all sources are read first.
+        Map<FileKind, byte[]> contents = new HashMap<>();
+        for (Map.Entry<FileKind, Path> source :
+                findNewestFiles(directory, sources).entrySet()) {
+            if (newNamesByHash.containsKey(source.getKey().hash())) {
+                contents.put(source.getKey(), Files.readAllBytes(source.getValue()));
             }
         }
-        // If two stores swap names, each source may also be a target.
-        Map<Path, byte[]> contents = new HashMap<>();
-        for (Map.Entry<Path, Path> copy : sourcesByTarget.entrySet()) {
-            contents.put(copy.getKey(), Files.readAllBytes(copy.getValue()));
+        for (Map.Entry<FileKind, byte[]> content : contents.entrySet()) {
+            FileKind kind = content.getKey();
+            for (String name : newNamesByHash.getOrDefault(kind.hash(), List.of())) {
+                boolean wasNameOfRenamedStore = newNamesByHash.containsKey(before.get(name));
+                FormerStoreFiles.writeCopy(
+                        kind.directory().resolve(name + kind.suffix()), content.getValue(), wasNameOfRenamedStore);
+            }
         }
-        for (Map.Entry<Path, byte[]> copy : contents.entrySet()) {
-            Matcher name = STORE_FILE.matcher(String.valueOf(copy.getKey().getFileName()));
-            FormerStoreFiles.writeCopy(
-                    copy.getKey(), copy.getValue(), name.matches() && oldNames.contains(name.group(1)));
+    }
+
+    /** What the files of stores with equal host settings have in common. */
+    private record FileKind(String hash, Path directory, String suffix) {}
+
+    private static Map<FileKind, Path> findNewestFiles(Path directory, Map<String, String> hashes) {
+        Map<FileKind, Path> newest = new HashMap<>();
+        for (Path file : listFiles(directory)) {
+            Matcher name = STORE_FILE.matcher(String.valueOf(file.getFileName()));
+            String hash = name.matches() ? hashes.get(name.group(1)) : null;
+            if (hash != null) {
+                newest.merge(
+                        new FileKind(hash, Objects.requireNonNull(file.getParent()), name.group(2)),
+                        FormerStoreFiles.findLatestContent(file.resolveSibling(name.group(1) + name.group(2))),
+                        BinaryOperator.maxBy(Comparator.comparingLong(FormerStoreFiles::readModifiedMillis)));
+            }
         }
+        return newest;
     }
 
     /** Includes the subdirectories, which have the standbys of each PostgreSQL cluster. */

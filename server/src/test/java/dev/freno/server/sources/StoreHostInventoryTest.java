@@ -467,6 +467,20 @@ class StoreHostInventoryTest {
         assertThat(heard.getLast()).containsExactly(ONE, TWO);
     }
 
+    /** Regression: a cutover that added the new name first lost the replica once the old name got other servers. */
+    @Test
+    void newStoreWithTheHostSettingsOfAnotherKeepsAnOmittedReplica(@TempDir Path directory) {
+        new StoreRenamings(directory).recordConfiguration(Map.of(MAIN, "a"));
+        restartAsOtherStore(directory, true);
+
+        new StoreRenamings(directory).recordConfiguration(Map.of(MAIN, "a", store, "a"));
+        restart(directory);
+        answers(0, ONE);
+        files.close();
+
+        assertThat(heard.getLast()).containsExactly(ONE, TWO);
+    }
+
     @Test
     void storeThatIsRenamedInMemoryLeavesNoCopyThatWouldGetOutdated(@TempDir Path directory) {
         StoreKey orders = new StoreKey("mysql", "orders");

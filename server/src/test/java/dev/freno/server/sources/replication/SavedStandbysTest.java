@@ -188,6 +188,15 @@ class SavedStandbysTest {
     }
 
     @Test
+    void storeThatTakesTheHostSettingsOfAnUnchangedOneKeepsOnlyItsOwnStandbys() throws IOException {
+        restartWith(Map.of(SHOP, "a", REPORTS, "b"));
+        probe(open(SHOP, "7"), expecting(DB2));
+        probe(open(REPORTS, "7"), expecting(DB3));
+        restartWith(Map.of(SHOP, "b", REPORTS, "b"));
+        assertThat(open(SHOP, "7").load(0).get()).isEqualTo(expecting(DB2));
+    }
+
+    @Test
     void storesOfOneClusterThatSwapNamesEachKeepOnlyTheirOwnStandbys() throws IOException {
         restartWith(Map.of(SHOP, "a", REPORTS, "b"));
         probe(open(SHOP, "7"), expecting(DB2));

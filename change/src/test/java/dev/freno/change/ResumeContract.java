@@ -357,7 +357,7 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
         assertThat(countRows("flags WHERE flag = 1")).isZero();
         assertThatIllegalStateException()
                 .isThrownBy(() -> runToEnd(createCommand(AUTOMATIC, SET_FLAG)))
-                .withMessageContainingAll("has another type", "--restart")
+                .withMessageContainingAll("has another type", "former order up to ('", "--restart")
                 .withMessageNotContaining("is above");
         runToEnd(createCommand(RESTART, SET_FLAG));
         assertThat(countRows("flags WHERE flag = 1")).isEqualTo(300);

@@ -8,11 +8,14 @@ import dev.freno.change.plan.ChangePlan;
 import dev.freno.change.resume.RestartComparison;
 import dev.freno.change.sql.JobStoppedException;
 import dev.freno.change.sql.ResumeQuestion;
+import dev.freno.change.sql.Sql.Parameter;
 import dev.freno.change.table.RowKey;
 import dev.freno.change.table.TableKey;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Words the questions and refusals about one checkpoint: how far its job has come, and what each answer would do to the rows. */
 record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint saved) {
@@ -71,7 +74,7 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
     JobStoppedException explainUnusableCheckpoint(String problem, boolean mayUseLastKey, JobOptions options)
             throws SQLException {
         String rest = mayUseLastKey ? describeRemainingRows() : "";
-        String formerKey = mayUseLastKey || !saved.checkpoint().postponed().isEmpty() ? "" : formatLastKey();
+        String formerKey = mayUseLastKey ? "" : quoteLastKey();
         return new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
                 + (formerKey.isEmpty() ? "" : ". The job had followed the former order up to (" + formerKey + ")")
                 + ". Nothing was changed now. To start at the first row, "
@@ -127,6 +130,16 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
                         || checkpoint.keyColumns().equals(TableKey.NO_KEY)
                 ? ""
                 : PositionFormatter.formatSavedKey(connection, plan, saved, RowKey.decode(doneTo));
+    }
+
+    /** Formats the last key as text, because the key's present type may not fit it. */
+    private String quoteLastKey() {
+        String doneTo = saved.checkpoint().position().doneTo();
+        return doneTo == null || !saved.checkpoint().postponed().isEmpty()
+                ? ""
+                : RowKey.decode(doneTo).parts().stream()
+                        .map(part -> plan.literals().format(new Parameter(Types.VARCHAR, part)))
+                        .collect(Collectors.joining(", "));
     }
 
     private boolean isFinished() {

@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
  * check runs in a chunk's transaction, after the changes. At that time the transaction's locks keep the definitions
  * stable, and a chunk that a migration has overtaken can still be rolled back.
  *
- * <p>A plain purge, whose condition reads only the row, deletes the same rows whatever else the table has. It is checked
- * once a second and in its last chunk, and every other job in each chunk.
+ * <p>A plain purge, whose condition reads only the row, deletes the same rows whatever else the table has. The guard checks
+ * such a purge once a second and in the last chunk. It checks every other job in each chunk that has matching rows, and in the last.
  *
  * <p>Not thread-safe.
  */

@@ -83,7 +83,7 @@ final class ChunkTransaction {
         return filter.narrow(candidates, needsRepeatableRead);
     }
 
-    /** Commits a chunk that has no matching row. Only the last one is worth a check of the tables' definitions. */
+    /** Commits the checkpoint of a chunk without matching rows. A job's last chunk first confirms the table definitions. */
     <T> T runEmpty(boolean isLastChunk, TransactionRunner.TransactionBody<T> saveCheckpoint) throws SQLException {
         return transactions.runAndCommit(false, connection -> {
             if (isLastChunk) {

@@ -132,7 +132,7 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
                 : PositionFormatter.formatSavedKey(connection, plan, saved, RowKey.decode(doneTo));
     }
 
-    /** Formats the last key as text, because the key's present type may not fit it. */
+    /** Formats the checkpoint's last key as quoted text, because a migration has changed the key column's type or collation. */
     private String quoteLastKey() {
         String doneTo = saved.checkpoint().position().doneTo();
         return doneTo == null || !saved.checkpoint().postponed().isEmpty()

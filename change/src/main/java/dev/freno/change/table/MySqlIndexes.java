@@ -126,7 +126,7 @@ final class MySqlIndexes {
             // A conversion from or to TIMESTAMP can shift the values, by the time zone of the migration's session.
             case Types.TIMESTAMP -> type.equals("TIMESTAMP") ? "instant" : "time";
             case Types.VARBINARY -> "binary";
-            // The collations of utf8, utf8mb3 and utf8mb4 sort their common characters alike.
+            // A conversion such as utf8mb3_general_ci to utf8mb4_general_ci keeps the order of the stored keys.
             default -> collation.isEmpty() ? type : collation.replaceFirst("^utf8mb[34]_", "utf8_");
         };
     }

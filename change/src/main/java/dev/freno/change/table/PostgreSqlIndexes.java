@@ -19,8 +19,8 @@ final class PostgreSqlIndexes {
      * are read from the index's operator class and qualified with their schema, because operators such as those of
      * {@code citext} may not be on the {@code search_path}.
      *
-     * <p>{@code sort_order} stays the same if a type only becomes wider. It also changes with a type that an extension sorts,
-     * and with a time zone, because that conversion can shift the values.
+     * <p>{@code sort_order} stays the same if a type only becomes wider. A conversion to {@code citext} or to another extension's
+     * type changes {@code sort_order}. So does a conversion from or to {@code timestamptz}, which can shift the values.
      */
     private static final String INDEX_PARTS = """
             SELECT i.relname AS index, indisprimary, indisunique, quote_ident(attname) AS name, attnotnull,

@@ -94,7 +94,8 @@ public final class StoreRenamings {
                 .filter(isUnchanged.negate())
                 .map(before::get)
                 .collect(Collectors.toSet());
-        // An unchanged store may ignore other hosts, so its servers only go to a new store that has no better source.
+        // Stores with equal host settings may differ in IgnoreHosts. So the known servers of an unchanged store are
+        // copied only for a new store, and only if no renamed store had the same host settings.
         Map<String, String> sources = new HashMap<>(before);
         sources.keySet().removeIf(isUnchanged.and(name -> movedHashes.contains(before.get(name))));
         Map<String, List<String>> newNamesByHash = after.keySet().stream()
@@ -119,7 +120,7 @@ public final class StoreRenamings {
         }
     }
 
-    /** What the files of stores with equal host settings have in common. */
+    /** Groups the interchangeable files of known servers: those with equal host settings, directory and suffix. */
     private record FileKind(String hash, Path directory, String suffix) {}
 
     private static Map<FileKind, Path> findNewestFiles(Path directory, Map<String, String> hashes) {

@@ -95,7 +95,7 @@ public final class EmbeddedNode implements AutoCloseable {
 
     private static EmbeddedNode start(List<StoreConfig> stores, EmbeddedNode node) {
         try {
-            node.throttler.running().start(stores);
+            node.throttler.running().runOnly(stores);
             node.throttler.inventory().start();
             return node;
         } catch (RuntimeException | Error e) {
@@ -107,6 +107,15 @@ public final class EmbeddedNode implements AutoCloseable {
     /** Initializes the classes that take longest in reading the configuration for the first {@link #start}. */
     public static void loadClasses() {
         var _ = ConfigLoader.parseStores(SAMPLE_STORES, Map.of(), Features.PLUGINS);
+    }
+
+    /**
+     * Starts those of these stores that are not running yet, and stops all other stores.
+     *
+     * @throws IllegalArgumentException naming the store that cannot be served, and why
+     */
+    public void runOnly(List<StoreConfig> stores) {
+        throttler.running().runOnly(stores);
     }
 
     /** Returns the in-process API for checks, which gives the same answers as the HTTP API. */

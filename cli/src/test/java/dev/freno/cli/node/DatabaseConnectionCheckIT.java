@@ -13,8 +13,12 @@ import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +51,45 @@ class DatabaseConnectionCheckIT {
                         && line.contains("Correct 'User' and 'Password'"))
                 .anyMatch(line -> line.startsWith("error: mysql/misspelt: no-such-name.invalid:3306")
                         && line.contains("unknown name"));
+    }
+
+    /**
+     * Regression: all stores were probed until the last one had its result. On a busy machine, their probes then timed out,
+     * and healthy servers were reported as failing.
+     */
+    @Test
+    void storeClosesItsConnectionsAsSoonAsItHasAResult() throws InterruptedException {
+        MariaDbCluster lab = SharedTestCluster.reset();
+        DatabaseServer replica = lab.replica(0);
+        List<String> names = IntStream.range(10, 30).mapToObj(i -> "shard" + i).toList();
+        String stores = "{\"MySQL\": {\"MetricQuery\": \"select 0\", \"Clusters\": {"
+                + names.stream()
+                        .map(name -> store(lab, name, lab.probeUser().password(), replica.address()))
+                        .collect(Collectors.joining(","))
+                + "," + store(lab, "wrong-password", "another", replica.address()) + "}}}";
+        String countSessions = "select count(*) from information_schema.processlist where user = '%s' and id > %d"
+                .formatted(lab.probeUser().name(), replica.queryLong("select connection_id()"));
+        List<String> lines = new ArrayList<>();
+        PrintWriter out = new PrintWriter(Writer.nullWriter()) {
+            @Override
+            public void println(String line) {
+                lines.add(line);
+                if (line.startsWith("error: mysql/wrong-password")) {
+                    Eventually.eventually("the end of all sessions", () -> replica.queryLong(countSessions) == 0);
+                }
+            }
+        };
+
+        assertThat(DatabaseConnectionCheck.run(ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), out))
+                .isFalse();
+
+        assertThat(lines)
+                .containsSubsequence(names.stream()
+                        .map(name -> "mysql/" + name + ": 1 server answers")
+                        .toList())
+                .last()
+                .asString()
+                .startsWith("error: mysql/wrong-password");
     }
 
     @Test
@@ -200,9 +243,9 @@ class DatabaseConnectionCheckIT {
 
     @Test
     void storeWithoutServersAlwaysHasACause() {
-        assertThat(DatabaseConnectionCheck.explainMissingServers(new DiscoveryStatus("DNS", 0, null, null, null)))
+        assertThat(StoreConnectionCheck.explainMissingServers(new DiscoveryStatus("DNS", 0, null, null, null)))
                 .contains("(DNS) has not finished");
-        assertThat(DatabaseConnectionCheck.explainMissingServers(new DiscoveryStatus("DNS", 0, 1L, null, null)))
+        assertThat(StoreConnectionCheck.explainMissingServers(new DiscoveryStatus("DNS", 0, 1L, null, null)))
                 .contains("(DNS) lists none");
     }
 

@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the stores that are configured under {@code Stores}: {@link #start} starts them, {@link #reloadStores} exchanges
+ * Manages the stores that are configured under {@code Stores}: {@link #runOnly} starts them, {@link #reloadStores} exchanges
  * them on a reload while checks continue, and {@link #close} stops them.
  *
  * <p>A store with a changed configuration is built next to the old one, and replaces it once its hosts have been
@@ -128,19 +128,26 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * Creates the configured stores, starts probing their hosts, and makes the stores available to checks. Call only
-     * once.
+     * Starts those of these stores that are not running yet, and stops all other stores. Unlike after {@link #reloadStores},
+     * a new store is available to checks at once, and no refused login is repeated.
      *
      * @throws IllegalArgumentException if a store's settings are invalid; the message names the store and the reason
      */
-    public synchronized void start(List<StoreConfig> stores) {
+    public synchronized void runOnly(List<StoreConfig> stores) {
         applicableMetrics.setConfiguredStores(stores);
-        configured = indexByKey(stores);
+        configured = indexByKey(
+                stores.stream().map(applicableMetrics::withApplicableMetrics).toList());
         services.shared().budget().setStoreCount(stores.size());
-        List<RunningStore> newStores = buildStores(stores);
+        List<RunningStore> newStores = buildStores(stores.stream()
+                .filter(store -> !serving.containsKey(store.spec().key()))
+                .toList());
         configurationListener.accept(configured);
+        List<StartedStore> removedStores = new ArrayList<>();
+        removeMatchingStores(pending, next -> !configured.containsKey(next.key()), removedStores);
+        removeMatchingStores(serving, running -> !configured.containsKey(running.key()), removedStores);
         serving.putAll(startStores(newStores, List.of()));
         updateStoreRegistry();
+        stopStores(removedStores);
         timers.tickSoon();
     }
 

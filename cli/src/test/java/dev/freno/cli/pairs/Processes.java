@@ -3,7 +3,6 @@ package dev.freno.cli.pairs;
 import dev.freno.cli.FrenoProcess;
 import dev.freno.cli.InstalledProgram;
 import dev.freno.lab.ChildProcess;
-import dev.freno.lab.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -69,7 +68,9 @@ final class Processes implements AutoCloseable {
 
     Result runFreno(String... arguments) {
         try (ChildProcess process = launch("command", freno(arguments))) {
-            return new Result(process.awaitSuccessfulExit(Eventually.DEFAULT_TIMEOUT), process.logTail());
+            boolean isSuccess = process.awaitSuccessfulExit(RowRun.PATIENCE);
+            return new Result(
+                    isSuccess, process.logTail() + (process.isAlive() ? "(still running after the time limit)" : ""));
         }
     }
 

@@ -50,7 +50,7 @@ final class RowRun {
     private static final Duration FRESHNESS = Duration.ofSeconds(2);
 
     /** On a saturated machine, three new nodes can need two minutes to keep a leader. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private static final Pattern ACTIVE_SESSIONS = Pattern.compile("(\\d+) active session");
 

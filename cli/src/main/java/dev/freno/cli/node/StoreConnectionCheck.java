@@ -79,7 +79,9 @@ final class StoreConnectionCheck {
             settledAtNanos = Math.min(settledAtNanos, nowNanos + SETTLING_TIME.toNanos());
         }
 
-        Duration timeout = isDiscovering ? DISCOVERY_TIMEOUT : TIMEOUT;
+        // A server that hangs has no reading, and so no failure, until the store's ProbeDeadlineMillis has passed.
+        Duration timeout =
+                isDiscovering ? DISCOVERY_TIMEOUT : TIMEOUT.plus(config.probe().deadline());
         if ((isComplete && nowNanos >= settledAtNanos) || pollsWithoutProgress >= timeout.dividedBy(POLL_INTERVAL)) {
             result = report;
             findings = node.findings(config.spec().key());

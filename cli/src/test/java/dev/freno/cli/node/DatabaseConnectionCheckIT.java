@@ -11,9 +11,12 @@ import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +93,23 @@ class DatabaseConnectionCheckIT {
                 .last()
                 .asString()
                 .startsWith("error: mysql/wrong-password");
+    }
+
+    /** Regression: the check ended before the login had timed out, and printed "1 server answers". */
+    @Test
+    void hangingServerIsAnErrorAlsoWithALongProbeDeadline() throws InterruptedException, IOException {
+        try (ServerSocket hanging = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String stores = """
+                    {"MySQL": {"User": "freno", "ProbeDeadlineMillis": 15000,
+                      "Clusters": {"shop": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:%d"]}}}}}""".formatted(hanging.getLocalPort());
+            StringWriter out = new StringWriter();
+
+            boolean isFine = DatabaseConnectionCheck.run(
+                    ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), new PrintWriter(out, true));
+
+            assertThat(isFine).as(out.toString()).isFalse();
+            assertThat(out.toString()).startsWith("error: mysql/shop").contains("no answer to the login");
+        }
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,8 +57,11 @@ public final class InventoryFiles implements AutoCloseable {
 
         /** Returns whether these hosts are from the given inventory, perhaps at a former address of that inventory. */
         boolean belongTo(HostDiscoverySource inventory, DiscoveredHosts answer) {
-            return source.equals(inventory.describe())
-                    || lineages.keySet().stream().anyMatch(answer::mentions);
+            return source.equals(inventory.describe()) || hasHostOf(answer);
+        }
+
+        boolean hasHostOf(DiscoveredHosts answer) {
+            return lineages.keySet().stream().anyMatch(answer::mentions);
         }
     }
 
@@ -93,8 +97,7 @@ public final class InventoryFiles implements AutoCloseable {
     }
 
     /**
-     * Adopts the hosts of the former stores that had this inventory, for a store that may have been renamed. One host must
-     * match, too, because unrelated ProxySQL servers often have the same description. Blocks.
+     * Adopts the hosts of the former stores that had this inventory, for a store that may have been renamed. Blocks.
      *
      * @return the store's hosts after the adoption; null if nothing was adopted
      */
@@ -106,15 +109,7 @@ public final class InventoryFiles implements AutoCloseable {
         // During a reload, the store that had this name may replace the entry in `latest` at any time.
         AtomicReference<SavedHosts> merged = new AtomicReference<>();
         formerStores.<SavedHosts>adopt(
-                file,
-                SUFFIX,
-                content -> {
-                    SavedHosts saved = decode(content);
-                    boolean isOfInventory = saved.source().equals(source)
-                            && saved.lineages().keySet().stream().anyMatch(answer::mentions);
-                    return isOfInventory ? saved : null;
-                },
-                (adopted, own) -> {
+                file, SUFFIX, content -> decodeIfOfInventory(content, source, answer), (adopted, own) -> {
                     SavedHosts all = merge(source, Stream.concat(adopted.stream(), Stream.ofNullable(own)));
                     merged.set(all);
                     latest.put(store, all);
@@ -123,6 +118,22 @@ public final class InventoryFiles implements AutoCloseable {
                     return !unwritten.contains(store);
                 });
         return merged.get();
+    }
+
+    /** Returns the hosts that an inventory had when a store of this node left it, which may be none. Blocks. */
+    SavedHosts findLeftHosts(StoreKey store, String source, DiscoveredHosts answer) {
+        Path file = findFile(store);
+        SavedHosts left = file == null
+                ? null
+                : LeftClusterFiles.findCopy(file, content -> decodeIfOfInventory(content, source, answer));
+        return left == null ? SavedHosts.NONE : left;
+    }
+
+    /** One host must match, too, because unrelated ProxySQL servers often have the same description. */
+    private static @Nullable SavedHosts decodeIfOfInventory(byte[] content, String source, DiscoveredHosts answer)
+            throws IOException {
+        SavedHosts saved = decode(content);
+        return saved.source().equals(source) && saved.hasHostOf(answer) ? saved : null;
     }
 
     /** Deletes the copy for a store that has kept its hosts in memory through a renaming, because the copy would get outdated. */
@@ -163,7 +174,9 @@ public final class InventoryFiles implements AutoCloseable {
             return;
         }
         try {
-            AtomicFiles.write(file, encode(latest.getOrDefault(store, SavedHosts.NONE)));
+            SavedHosts hosts = latest.getOrDefault(store, SavedHosts.NONE);
+            keepCopyIfClusterIsLeft(file, hosts);
+            AtomicFiles.write(file, encode(hosts));
             outage.recordSuccess();
         } catch (IOException failed) {
             unwritten.add(store);
@@ -173,6 +186,16 @@ public final class InventoryFiles implements AutoCloseable {
                         file,
                         failed.toString());
             }
+        }
+    }
+
+    private static void keepCopyIfClusterIsLeft(Path file, SavedHosts latest) throws IOException {
+        SavedHosts saved = LeftClusterFiles.decodeOrSkip(file, InventoryFiles::decode);
+        if (saved != null
+                && !saved.lineages().isEmpty()
+                && Collections.disjoint(
+                        saved.lineages().keySet(), latest.lineages().keySet())) {
+            LeftClusterFiles.keepCopy(file, saved.source());
         }
     }
 

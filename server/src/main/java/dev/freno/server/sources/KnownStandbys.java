@@ -91,6 +91,12 @@ public record KnownStandbys(
                 Map.of());
     }
 
+    /** Returns whether these standbys, or those of the previous cluster, belong to the cluster with this system identifier. */
+    public boolean includesCluster(String systemId) {
+        return systemIdAndTimeline.startsWith(systemId + "/")
+                || (ofPreviousCluster != null && ofPreviousCluster.includesCluster(systemId));
+    }
+
     /** Returns the standbys of both lists. A list from another cluster or timeline adds no standbys. */
     public KnownStandbys withNamesOf(KnownStandbys other) {
         Set<InstanceKey> all = new HashSet<>(names);
@@ -137,6 +143,18 @@ public record KnownStandbys(
                 systemIdAndTimeline,
                 latest,
                 usedSlots,
+                ofPreviousCluster,
+                subscriptions,
+                exclusions,
+                running,
+                lastConnections);
+    }
+
+    public KnownStandbys withoutUsedSlots() {
+        return new KnownStandbys(
+                systemIdAndTimeline,
+                names,
+                Set.of(),
                 ofPreviousCluster,
                 subscriptions,
                 exclusions,

@@ -482,7 +482,12 @@ public final class StoreHostInventory {
         if (adopted != null) {
             return adopted;
         }
-        return hasMembers ? SavedHosts.NONE : context.files().read(name);
+        SavedHosts own = context.files().read(name);
+        boolean isNewInventory = hasMembers ? !own.hasHostOf(answer) : !own.belongTo(source, answer);
+        if (isNewInventory) {
+            return context.files().findLeftHosts(name, source.describe(), answer);
+        }
+        return hasMembers ? SavedHosts.NONE : own;
     }
 
     private void onFetchSucceeded(DiscoveredHosts answer, SavedHosts saved, long startedNanos) {

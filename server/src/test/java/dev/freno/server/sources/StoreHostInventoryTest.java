@@ -505,6 +505,31 @@ class StoreHostInventoryTest {
         assertThat(heard).containsExactly(List.of(ONE));
     }
 
+    /** Regression: after an undone cutover, the store allowed writes beside the replica that its inventory omitted. */
+    @Test
+    void storeThatReturnsToAnInventoryKeepsAnOmittedReplica(@TempDir Path directory) {
+        restart(directory);
+        answers(0, ONE, TWO);
+        restart(directory);
+        answers(0, ONE);
+
+        reloadAndAnswer(THREE);
+        assertThat(heard.getLast()).containsExactly(THREE);
+        restart(directory);
+        answers(0, THREE);
+
+        reloadAndAnswer(ONE);
+        files.close();
+        assertThat(heard.getLast()).containsExactly(ONE, TWO);
+    }
+
+    private void reloadAndAnswer(InstanceKey host) {
+        StoreHostInventory before = inventory;
+        inventory = inventory(source);
+        inventory.inheritHostsFrom(before);
+        answers(0, host);
+    }
+
     @Test
     void storeAdoptsNoHostOfAFormerStoreWithOtherServers(@TempDir Path directory) {
         restartAsOtherStore(directory, false);

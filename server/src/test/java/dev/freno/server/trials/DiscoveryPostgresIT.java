@@ -321,6 +321,32 @@ class DiscoveryPostgresIT {
         }
     }
 
+    /** Regression: a cutover erased the standbys of the former cluster, so a store that was added for it got 200. */
+    @Test
+    void storeThatIsAddedForAClusterThatAnotherStoreHasLeftExpectsItsStoppedStandby() {
+        try (PostgresCluster cluster = startCluster(1);
+                PostgresCluster other = startCluster(0)) {
+            try (SeededNode node =
+                    SeededNode.ofPostgres(directory, cluster.primary().address())) {
+                node.awaitHost("standby.standby0");
+            }
+            cluster.standby(0).stop();
+            try (SeededNode node =
+                    SeededNode.ofPostgres(directory, other.primary().address())) {
+                node.awaitAllowed();
+            }
+            String stores =
+                    SeededNode.postgresStores(cluster.primary().address()).replace("\"app\"", "\"former\"");
+            try (SeededNode node = SeededNode.startAlone(directory, stores)) {
+                node.expectRefusalWithoutAny200("standby.standby0");
+                node.run("forget-host", "standby.standby0");
+                node.awaitAllowed();
+                node.restart();
+                node.awaitAllowed();
+            }
+        }
+    }
+
     /** A promoted copy at the address of a retired seed counted as a second primary, and held jobs. */
     @Test
     void copyAtARetiredSeedHoldsNoJobs() {

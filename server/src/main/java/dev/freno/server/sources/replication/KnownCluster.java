@@ -6,9 +6,12 @@ import dev.freno.server.topology.ServerIdentity;
 import dev.freno.server.topology.ServerMatcher;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /**
  * All that the discovery of one store keeps across a restart.
@@ -44,6 +47,43 @@ record KnownCluster(
 
     boolean hasAddress(InstanceKey address) {
         return seeds.contains(address) || servers.stream().anyMatch(server -> server.hasAddress(address));
+    }
+
+    /** Returns whether discovery has never logged in to a server, as at a store's first start. */
+    boolean isBlank() {
+        return forgotten.isEmpty()
+                && servers.stream().noneMatch(server -> server.identity().isKnown());
+    }
+
+    /** Returns whether a later round has kept one of these servers, or has found a server with their data. */
+    boolean isContinuedBy(KnownCluster later) {
+        return anyPairMatches(later, ServerMatcher::isSameServer)
+                || anyPairMatches(later, ServerMatcher::isSameCluster);
+    }
+
+    /** Returns whether the standbys of a PostgreSQL cluster are still known, as those of the previous cluster are. */
+    boolean hasStandbysOf(KnownCluster found) {
+        return found.servers.stream()
+                .anyMatch(server -> standbys.includesCluster(server.identity().serverId()));
+    }
+
+    /**
+     * Returns whether discovery has found this cluster again. An address must match, too, because a copy of a cluster has the
+     * same ids.
+     *
+     * @param isOfCluster compares one of these servers with a server that was found
+     */
+    boolean isFoundAgainIn(KnownCluster found, BiPredicate<ServerIdentity, ServerIdentity> isOfCluster) {
+        return anyPairMatches(found, isOfCluster)
+                && Stream.concat(found.seeds.stream(), found.servers.stream().map(KnownServer::address))
+                        .anyMatch(this::hasAddress);
+    }
+
+    /** Returns whether one of these servers and one of the later servers have matching identities. */
+    private boolean anyPairMatches(KnownCluster later, BiPredicate<ServerIdentity, ServerIdentity> matches) {
+        return servers.stream()
+                .anyMatch(own ->
+                        later.servers.stream().anyMatch(other -> matches.test(own.identity(), other.identity())));
     }
 
     /**
@@ -133,6 +173,19 @@ record KnownCluster(
                 ? other.standbys.withNamesOf(standbys)
                 : other.standbys;
         return new KnownCluster(latestSeeds, all, retired, other.superseded, appliedCommands, latest);
+    }
+
+    /**
+     * Returns this cluster for a store that takes it from a copy or from another store's file. Each inactive PostgreSQL slot
+     * counts as a missing standby again, because the file's store may have watched that standby by its address.
+     *
+     * @param ownCommands the {@code forget-host} commands that the store has carried out already, perhaps for a namesake in
+     *     another cluster
+     */
+    KnownCluster toAdopted(Set<String> ownCommands) {
+        Set<String> commands = new HashSet<>(appliedCommands);
+        commands.addAll(ownCommands);
+        return new KnownCluster(seeds, servers, forgotten, superseded, commands, standbys.withoutUsedSlots());
     }
 
     KnownCluster withStandbys(KnownStandbys latest) {

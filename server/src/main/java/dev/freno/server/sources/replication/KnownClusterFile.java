@@ -8,6 +8,7 @@ import dev.freno.server.json.JsonWriter;
 import dev.freno.server.sources.FormerStoreFiles;
 import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.sources.KnownStandbys.LastConnection;
+import dev.freno.server.sources.LeftClusterFiles;
 import dev.freno.server.topology.ServerIdentity;
 import java.io.File;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,6 +96,7 @@ public final class KnownClusterFile {
         if (file != null && !isStopped && (hasChanged || isFirstWrite)) {
             isFirstWrite = false;
             try {
+                keepCopyIfClusterIsLeft(file, latest);
                 AtomicFiles.write(file, encode(latest));
                 if (!hasChanged && savedAtStartMillis > 0) {
                     // Other nodes adopt the servers of a file that is newer than their own.
@@ -111,6 +114,26 @@ public final class KnownClusterFile {
         }
         current = latest;
         return writeFailure;
+    }
+
+    private static void keepCopyIfClusterIsLeft(Path file, KnownCluster latest) throws IOException {
+        KnownCluster saved = LeftClusterFiles.decodeOrSkip(file, KnownClusterFile::decode);
+        if (saved != null
+                && !saved.seeds().equals(latest.seeds())
+                && !saved.isBlank()
+                && !saved.isContinuedBy(latest)) {
+            LeftClusterFiles.keepCopy(file, saved.seeds().toString());
+        }
+    }
+
+    /** Returns a matching cluster that a store of this node has left; null if there is none. Blocks. */
+    @Nullable KnownCluster findLeftCluster(Predicate<KnownCluster> matches) {
+        return file == null
+                ? null
+                : LeftClusterFiles.findCopy(file, content -> {
+                    KnownCluster left = decode(content);
+                    return matches.test(left) ? left : null;
+                });
     }
 
     /**

@@ -20,6 +20,7 @@ import dev.freno.server.sources.ReplicationFindings;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.SharedServers;
 import dev.freno.server.topology.ServerIdentity;
+import dev.freno.server.topology.ServerMatcher;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -138,8 +139,43 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
         }
     }
 
+    /** What a round has found, and what is known after it. */
+    private record Outcome(
+            DiscoveryRound.Result result, Set<InstanceKey> retired, List<String> expired, KnownCluster cluster) {}
+
     private DiscoveredHosts search(KnownCluster before, RenewalLimit.Queue renewals) {
-        boolean isMySql = store.key().type().equals("mysql");
+        Outcome outcome = runRound(before, renewals);
+        KnownCluster left = findLeftCluster(before, outcome.cluster());
+        if (left != null) {
+            KnownCluster recalled = left.toAdopted(before.appliedCommands());
+            standbys.set(recalled.standbys());
+            outcome = runRound(recalled, renewals);
+        }
+        cluster = outcome.cluster();
+        published = outcome.cluster();
+        return toDiscoveredHosts(outcome.result(), outcome.retired(), outcome.expired(), file.write(outcome.cluster()));
+    }
+
+    /**
+     * If the store has just met a cluster that a store of this node has left earlier, returns what was known then; otherwise
+     * null. Only that copy has the replicas that are disconnected now.
+     */
+    private @Nullable KnownCluster findLeftCluster(KnownCluster before, KnownCluster found) {
+        boolean mayBeNew = before.isBlank() || !before.seeds().equals(settings.seeds());
+        if (!mayBeNew || found.isBlank() || before.isContinuedBy(found) || before.hasStandbysOf(found)) {
+            return null;
+        }
+        // PostgreSQL has a system identifier. Unrelated MariaDB clusters often agree in all but their host names.
+        return file.findLeftCluster(left ->
+                left.isFoundAgainIn(found, isMySql() ? ServerMatcher::isRestartOf : ServerMatcher::isSameCluster));
+    }
+
+    private boolean isMySql() {
+        return store.key().type().equals("mysql");
+    }
+
+    private Outcome runRound(KnownCluster before, RenewalLimit.Queue renewals) {
+        boolean isMySql = isMySql();
         ServerPoller<?> poller = isMySql ? mySql : postgres;
         poller.startRound();
         if (!isOfJob()) {
@@ -197,9 +233,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
                 servers.superseded(),
                 applied,
                 Objects.requireNonNull(standbys.get()));
-        cluster = latest;
-        published = latest;
-        return toDiscoveredHosts(result, servers.findRetiredAddresses(), expired, file.write(latest));
+        return new Outcome(result, servers.findRetiredAddresses(), expired, latest);
     }
 
     /** The connection of {@code freno change} stays with one server, so its store must not follow a seed that moves. */
@@ -279,7 +313,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
      * {@code forget-host} keeps such a server, because it may have connected again after the command.
      */
     private boolean isReplicaOfKnownServer(InstanceKey host, DiscoveryRound round) {
-        if (!store.key().type().equals("mysql") || host.port() == InstanceKey.NO_PORT) {
+        if (!isMySql() || host.port() == InstanceKey.NO_PORT) {
             return false;
         }
         mySql.poll(List.of(host));

@@ -156,6 +156,22 @@ class KnownClusterFileTest {
     }
 
     @Test
+    void storeRecallsItsOwnCopyOfALeftClusterBeforeTheNewerOneOfAnotherStore() {
+        KnownCluster other = new KnownCluster(
+                List.of(new InstanceKey("other", 3306)), List.of(), Map.of(), Map.of(), Set.of(), KnownStandbys.NONE);
+        KnownCluster withoutStandbys = CLUSTER.withStandbys(KnownStandbys.NONE);
+        KnownClusterFile shop = new KnownClusterFile(directory, STORE);
+        KnownClusterFile reports = new KnownClusterFile(directory, new StoreKey("mysql", "reports"));
+        assertThat(shop.write(CLUSTER)).isNull();
+        assertThat(shop.write(other)).isNull();
+        assertThat(reports.write(withoutStandbys)).isNull();
+        assertThat(reports.write(other)).isNull();
+
+        assertThat(shop.findLeftCluster(_ -> true)).isEqualTo(CLUSTER);
+        assertThat(reports.findLeftCluster(_ -> true)).isEqualTo(withoutStandbys);
+    }
+
+    @Test
     void newerFileFormatIsRejectedNamingTheFile() throws IOException {
         Files.writeString(directory.resolve(NAME), VERSION_1.replace("\"Version\":1", "\"Version\":2"));
         assertThatThrownBy(new KnownClusterFile(directory, STORE)::read)

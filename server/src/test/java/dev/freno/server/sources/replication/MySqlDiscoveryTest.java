@@ -16,6 +16,7 @@ import dev.freno.server.config.Secret;
 import dev.freno.server.config.TlsSettings;
 import dev.freno.server.net.ConnectionBudget;
 import dev.freno.server.sources.DiscoveredHosts;
+import dev.freno.server.sources.FormerStoreFiles;
 import dev.freno.server.sources.ReplicationFindings.Problem;
 import dev.freno.server.sources.replication.ScriptedAddress.Server;
 import dev.freno.server.stores.mysql.MySqlSettings;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which servers host discovery keeps while the servers behind the addresses change. */
 @Tag("slow")
@@ -50,8 +52,11 @@ class MySqlDiscoveryTest {
 
     private KnownClusterFile file;
 
+    @TempDir
+    private Path directory;
+
     @BeforeEach
-    void startServers(@TempDir Path directory) {
+    void startServers() {
         file = new KnownClusterFile(directory, STORE);
         primary.server = new Server(1, "u1", "db1");
         primary.server.hasGhostChangelog = true;
@@ -125,6 +130,102 @@ class MySqlDiscoveryTest {
         replica.disconnectFrom(primary);
         replica.server = null;
         assertThat(findHosts()).contains(replica.key());
+    }
+
+    private void changeSeed(ScriptedAddress seed) {
+        discovery.close();
+        createDiscovery(seed, Duration.ZERO);
+    }
+
+    /** Starts a second store, while the first one stays configured. */
+    private void addStore(ScriptedAddress seed) {
+        StoreKey added = new StoreKey("mysql", "orders");
+        FormerStoreFiles formerStores = new FormerStoreFiles();
+        formerStores.setConfiguredStores(Set.of(STORE, added));
+        file = new KnownClusterFile(directory, added, formerStores);
+        changeSeed(seed);
+    }
+
+    /** Regression: the store forgot the cluster that it had left, and allowed writes beside the replica that was cut off. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cutOffReplicaIsKnownInTheFirstRoundAfterAnUndoneCutover(boolean isOtherStore) {
+        spare.server = new Server(3, "u3", "db3");
+        startDiscovery(primary);
+        cutOffReplica();
+        changeSeed(spare);
+        assertThat(findHosts()).containsExactly(spare.key());
+
+        if (isOtherStore) {
+            addStore(primary);
+        } else {
+            changeSeed(primary);
+        }
+
+        assertThat(discovery.fetchHosts(Duration.ofMinutes(1)).hosts())
+                .contains(replica.key())
+                .doesNotContain(spare.key());
+        forget(replica.key());
+        assertThat(findHosts()).containsExactly(primary.key());
+        changeSeed(primary);
+        assertThat(findHosts()).as("after a restart").containsExactly(primary.key());
+    }
+
+    @Test
+    void clusterThatWasLeftIsRecalledOnceItsSeedAnswers() {
+        spare.server = new Server(3, "u3", "db3");
+        startDiscovery(primary);
+        cutOffReplica();
+        changeSeed(spare);
+        assertThat(findHosts()).containsExactly(spare.key());
+        Server stopped = primary.server;
+        primary.server = null;
+        addStore(primary);
+        assertThat(findProblems()).isNotEmpty();
+
+        primary.server = stopped;
+
+        assertThat(findHosts()).contains(replica.key());
+    }
+
+    @Test
+    void newClusterAtTheAddressOfALeftOneGetsNoneOfItsServers() {
+        spare.server = new Server(3, "u3", "db3");
+        startDiscovery(primary);
+        cutOffReplica();
+        changeSeed(spare);
+        assertThat(findHosts()).containsExactly(spare.key());
+
+        primary.server = new Server(1, "u9", "db9");
+        changeSeed(primary);
+
+        assertThat(findHosts()).containsExactly(primary.key());
+    }
+
+    @Test
+    void copyOfALeftClusterAtAnotherAddressGetsNoneOfItsServers() {
+        spare.server = new Server(3, "u3", "db3");
+        startDiscovery(primary);
+        changeSeed(spare);
+        assertThat(findHosts()).containsExactly(spare.key());
+
+        try (ScriptedAddress copy = new ScriptedAddress()) {
+            copy.server = new Server(1, "u1", "db1");
+            addStore(copy);
+
+            assertThat(findHosts()).containsExactly(copy.key());
+        }
+    }
+
+    @Test
+    void storeForADetachedReplicaGetsNoServerOfTheStoreThatStillWatchesItsFormerCluster() {
+        startDiscovery(primary);
+        replica.disconnectFrom(primary);
+        replica.server.channels = List.of();
+
+        addStore(replica);
+
+        assertThat(findHosts()).containsExactly(replica.key());
     }
 
     /** Runs one round a second, and returns how often the primary has sent its process list. */

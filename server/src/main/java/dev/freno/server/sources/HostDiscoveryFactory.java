@@ -115,7 +115,8 @@ public final class HostDiscoveryFactory implements AutoCloseable {
     private String describeHostSettings(HostDiscoverySettings settings) {
         return switch (settings) {
             case HostDiscoverySettings.StaticList fixed -> "list " + new TreeSet<>(fixed.hosts());
-            case HostDiscoverySettings.Replication replication -> "seeds " + new TreeSet<>(replication.seeds());
+            case HostDiscoverySettings.Replication replication ->
+                "seeds " + new TreeSet<>(replication.seeds()) + " " + new TreeSet<>(replication.replicas());
             case HostDiscoverySettings.ProxySql proxy ->
                 "ProxySQL " + proxy.hostgroup() + " " + new TreeSet<>(proxy.addresses());
             default -> create(settings).describe();

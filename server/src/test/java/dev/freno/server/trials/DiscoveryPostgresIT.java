@@ -347,6 +347,39 @@ class DiscoveryPostgresIT {
         }
     }
 
+    /** Regression: the new store copied from the first one that the slot was explained, but not the standby that explained it. */
+    @Test
+    void newStoreIsHeldByTheSlotOfAStoppedStandbyThatAnotherStoreNames() {
+        try (PostgresCluster cluster = startCluster(1)) {
+            PostgresServer standby = cluster.standby(0);
+            cluster.primary().execute("select pg_create_physical_replication_slot('reporting')");
+            standby.execute("alter system set primary_slot_name = 'reporting'", "select pg_reload_conf()");
+            eventually(
+                    "the slot in use",
+                    () -> cluster.primary()
+                                    .queryLong(
+                                            "select count(*) from pg_replication_slots where slot_name = 'reporting' and active")
+                            == 1);
+            String stores = """
+                    {"PostgreSQL": {"User": "watcher", "Password": "secret", "Clusters": {%s}}}""";
+            String naming = """
+                    "naming": {"ReplicationSettings": {"Seeds": ["%s"], "Replicas": ["%s"]}}""".formatted(cluster.primary().address(), standby.address());
+            String added = """
+                    "added": {"ReplicationSettings": {"Seeds": ["%s"]}}""".formatted(cluster.primary().address());
+            try (SeededNode node = SeededNode.startAlone(directory, stores.formatted(naming))) {
+                node.awaitAllowed();
+                eventually("the standby among the named ones", () -> !node.hasHost("standby.standby0"));
+            }
+            standby.stop();
+            awaitWalSenders(cluster, 0);
+
+            try (SeededNode node = SeededNode.startAlone(directory, stores.formatted(added + "," + naming))) {
+                node.awaitHost("slot.reporting");
+                node.expectRefusalWithoutAny200("slot.reporting");
+            }
+        }
+    }
+
     /** A promoted copy at the address of a retired seed counted as a second primary, and held jobs. */
     @Test
     void copyAtARetiredSeedHoldsNoJobs() {

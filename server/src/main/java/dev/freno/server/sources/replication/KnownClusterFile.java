@@ -192,7 +192,7 @@ public final class KnownClusterFile {
             }
         }
         if (newest != null) {
-            var _ = write(newest);
+            var _ = write(newest.toAdopted(Set.of()));
         }
     }
 

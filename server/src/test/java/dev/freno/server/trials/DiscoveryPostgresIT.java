@@ -380,6 +380,27 @@ class DiscoveryPostgresIT {
         }
     }
 
+    /** Regression: a store that was pointed at a cluster whose seed was down kept answering 200 for its former cluster. */
+    @Test
+    void newSeedThatDoesNotAnswerRefusesChecksUntilASeedAnswers() {
+        try (PostgresCluster cluster = startCluster(0)) {
+            String primary = cluster.primary().address();
+            String dead = "127.0.0.1:" + FreePorts.allocate();
+            try (SeededNode node = SeededNode.ofPostgres(directory, primary)) {
+                node.awaitAllowed();
+            }
+            try (SeededNode node = SeededNode.ofPostgres(directory, dead)) {
+                node.expectRefusalWithoutAny200("the new seed " + dead, "add one that answers");
+            }
+            try (SeededNode node = SeededNode.ofPostgres(directory, dead + "\", \"" + primary)) {
+                node.awaitAllowed();
+            }
+            try (SeededNode node = SeededNode.ofPostgres(directory, dead)) {
+                node.awaitAllowed(); // the seed has been configured beside one of this cluster
+            }
+        }
+    }
+
     /** A promoted copy at the address of a retired seed counted as a second primary, and held jobs. */
     @Test
     void copyAtARetiredSeedHoldsNoJobs() {

@@ -1,5 +1,6 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.core.reading.ProbeFailureKind;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
@@ -175,6 +176,18 @@ record DiscoveryRound(HostDiscoverySettings.Replication settings, Rules rules, M
                                 + " tries the same password again only after a restart",
                         "",
                         true);
+    }
+
+    /** Describes a new seed that has never answered, while the store still watches the servers of its former seeds. */
+    static Problem describeUnconfirmedSeed(InstanceKey seed, ServerPoller<?> poller) {
+        ServerPoller.PollFailure failure = poller.failureOf(seed);
+        return new Problem(
+                seed,
+                failure == null ? ProbeFailureKind.TIMEOUT : failure.kind(),
+                "the new seed " + seed + " has not answered" + (failure == null ? "" : " (" + failure.detail() + ")")
+                        + ", so freno cannot tell which cluster to watch. Correct the seed, or add one that answers",
+                "",
+                true);
     }
 
     private HostDiscoverySettings.Replication.Store store() {

@@ -226,6 +226,14 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
                 isOfJob() ? Long.MAX_VALUE : poller.addressesTestedUntilNanos(servers.activeSeeds());
         // Until a new seed has answered, it is open whether it belongs to the known cluster.
         boolean hasAnsweringSeed = settings.seeds().stream().anyMatch(seed -> poller.reportOf(seed) != null);
+        // On MySQL, each seed is a host of the store, and so is reported by its probes.
+        if (!isMySql
+                && !hasAnsweringSeed
+                && !before.isBlank()
+                && settings.seeds().stream().noneMatch(before::hasAddress)) {
+            result = result.withProblem(
+                    DiscoveryRound.describeUnconfirmedSeed(settings.seeds().getFirst(), poller));
+        }
         KnownCluster latest = new KnownCluster(
                 hasAnsweringSeed || before.seeds().isEmpty() ? settings.seeds() : before.seeds(),
                 servers.toSave(),

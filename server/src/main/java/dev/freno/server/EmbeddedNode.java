@@ -95,7 +95,7 @@ public final class EmbeddedNode implements AutoCloseable {
 
     private static EmbeddedNode start(List<StoreConfig> stores, EmbeddedNode node) {
         try {
-            node.throttler.running().runOnly(stores);
+            node.throttler.running().start(stores);
             node.throttler.inventory().start();
             return node;
         } catch (RuntimeException | Error e) {
@@ -110,12 +110,17 @@ public final class EmbeddedNode implements AutoCloseable {
     }
 
     /**
-     * Starts those of these stores that are not running yet, and stops all other stores.
+     * Starts further stores.
      *
      * @throws IllegalArgumentException naming the store that cannot be served, and why
      */
-    public void runOnly(List<StoreConfig> stores) {
-        throttler.running().runOnly(stores);
+    public void addStores(List<StoreConfig> stores) {
+        throttler.running().start(stores);
+    }
+
+    /** Lets a store keep its connections, but probe as rarely as on a node that is not the leader. */
+    public void probeRarely(StoreKey store) {
+        throttler.running().probeAsFollower(store);
     }
 
     /** Returns the in-process API for checks, which gives the same answers as the HTTP API. */

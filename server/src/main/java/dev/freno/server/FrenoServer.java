@@ -211,7 +211,7 @@ public final class FrenoServer implements AutoCloseable {
         // All components are connected, so start them.
         InheritedRules.commit(inheritedRules, group);
         try {
-            running.runOnly(config.stores());
+            running.start(config.stores());
         } catch (IllegalArgumentException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }

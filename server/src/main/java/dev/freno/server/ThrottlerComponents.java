@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * and features.
  *
  * @param checker decides checks from the latest state that the stores have published
- * @param running the stores; empty before {@link RunningStores#runOnly}
+ * @param running the stores; empty before {@link RunningStores#start}
  * @param inventory discovers the stores' hosts; idle before {@link HostInventory#start}
  * @param sources holds the standbys of the PostgreSQL stores without seeds
  * @param background runs short tasks that a check must not wait for

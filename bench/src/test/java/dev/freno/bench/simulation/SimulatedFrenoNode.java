@@ -174,7 +174,7 @@ final class SimulatedFrenoNode implements AutoCloseable {
             group.rulesChanged(rules);
             group.leadershipChanged(isLeading);
             discovery.provideSavedStandbys(running, () -> rules, moments);
-            running.runOnly(List.of(storeConfig()));
+            running.start(List.of(storeConfig()));
             inventory.start();
         }
     }

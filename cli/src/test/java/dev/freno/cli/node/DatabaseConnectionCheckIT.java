@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
+import dev.freno.lab.FaultProxy;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.StoreConfig;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,9 +19,11 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -56,43 +60,60 @@ class DatabaseConnectionCheckIT {
                         && line.contains("unknown name"));
     }
 
+    /** Returns stores with the names shard10, shard11 and so on, which all list one server. */
+    private static List<StoreConfig> shards(int count, String address, String user, String password) {
+        String clusters = IntStream.range(10, 10 + count)
+                .mapToObj(i -> "\"shard%d\": {\"StaticHostsSettings\": {\"Hosts\": [\"%s\"]}}".formatted(i, address))
+                .collect(Collectors.joining(","));
+        String stores = """
+                {"MySQL": {"User": "%s", "Password": "%s", "MetricQuery": "select 0", "Clusters": {%s}}}""".formatted(user, password, clusters);
+        return ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS);
+    }
+
     /**
-     * Regression: all stores were probed until the last one had its result. On a busy machine, their probes then timed out,
-     * and healthy servers were reported as failing.
+     * Regression: all stores logged in at once, and none was reported before the last one had its result. On a busy machine,
+     * their probes then timed out, and healthy servers were reported as failing.
      */
     @Test
-    void storeClosesItsConnectionsAsSoonAsItHasAResult() throws InterruptedException {
+    void furtherStoresWaitForTheFirstResultsWhileThePollsAreLate() throws InterruptedException {
         MariaDbCluster lab = SharedTestCluster.reset();
         DatabaseServer replica = lab.replica(0);
-        List<String> names = IntStream.range(10, 30).mapToObj(i -> "shard" + i).toList();
-        String stores = "{\"MySQL\": {\"MetricQuery\": \"select 0\", \"Clusters\": {"
-                + names.stream()
-                        .map(name -> store(lab, name, lab.probeUser().password(), replica.address()))
-                        .collect(Collectors.joining(","))
-                + "," + store(lab, "wrong-password", "another", replica.address()) + "}}}";
-        String countSessions = "select count(*) from information_schema.processlist where user = '%s' and id > %d"
-                .formatted(lab.probeUser().name(), replica.queryLong("select connection_id()"));
-        List<String> lines = new ArrayList<>();
-        PrintWriter out = new PrintWriter(Writer.nullWriter()) {
-            @Override
-            public void println(String line) {
-                lines.add(line);
-                if (line.startsWith("error: mysql/wrong-password")) {
-                    Eventually.eventually("the end of all sessions", () -> replica.queryLong(countSessions) == 0);
+        DatabaseAccount account = lab.probeUser();
+        try (FaultProxy proxy = FaultProxy.startForPort(replica.port())) {
+            List<Integer> connectionsAtEachLine = new ArrayList<>();
+            PrintWriter out = new PrintWriter(Writer.nullWriter()) {
+                @Override
+                public void println(String line) {
+                    connectionsAtEachLine.add(proxy.openConnectionCount());
                 }
-            }
-        };
+            };
+            AtomicLong nanos = new AtomicLong();
 
-        assertThat(DatabaseConnectionCheck.run(ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), out))
-                .isFalse();
+            boolean isFine = DatabaseConnectionCheck.run(
+                    shards(16, "127.0.0.1:" + proxy.port(), account.name(), account.password()),
+                    out,
+                    () -> nanos.addAndGet(Duration.ofSeconds(1).toNanos()));
 
-        assertThat(lines)
-                .containsSubsequence(names.stream()
-                        .map(name -> "mysql/" + name + ": 1 server answers")
-                        .toList())
-                .last()
-                .asString()
-                .startsWith("error: mysql/wrong-password");
+            assertThat(isFine).isTrue();
+            assertThat(connectionsAtEachLine.getFirst()).isLessThan(16);
+            assertThat(connectionsAtEachLine.getLast()).isGreaterThanOrEqualTo(16);
+        }
+    }
+
+    @Test
+    void storesThatTogetherExceedAConnectionLimitAreAnError() throws InterruptedException {
+        DatabaseServer primary = SharedTestCluster.reset().primary();
+        StringWriter out = new StringWriter();
+        primary.execute("create user limited@'%' identified by 'secret' with max_user_connections 10");
+        try {
+            assertThat(DatabaseConnectionCheck.run(
+                            shards(12, primary.address(), "limited", "secret"), new PrintWriter(out, true)))
+                    .isFalse();
+        } finally {
+            primary.execute("drop user limited@'%'");
+        }
+
+        assertThat(out.toString()).contains("1 server answers", "max_user_connections");
     }
 
     /** Regression: the check ended before the login had timed out, and printed "1 server answers". */

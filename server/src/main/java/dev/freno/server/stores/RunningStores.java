@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the stores that are configured under {@code Stores}: {@link #runOnly} starts them, {@link #reloadStores} exchanges
+ * Manages the stores that are configured under {@code Stores}: {@link #start} starts them, {@link #reloadStores} exchanges
  * them on a reload while checks continue, and {@link #close} stops them.
  *
  * <p>A store with a changed configuration is built next to the old one, and replaces it once its hosts have been
@@ -128,27 +128,27 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * Starts those of these stores that are not running yet, and stops all other stores. Unlike after {@link #reloadStores},
-     * a new store is available to checks at once, and no refused login is repeated.
+     * Creates further stores, starts probing their hosts, and makes the stores available to checks at once.
      *
      * @throws IllegalArgumentException if a store's settings are invalid; the message names the store and the reason
      */
-    public synchronized void runOnly(List<StoreConfig> stores) {
-        applicableMetrics.setConfiguredStores(stores);
+    public synchronized void start(List<StoreConfig> stores) {
+        List<StoreConfig> all = Stream.concat(applicableMetrics.configuredStores().stream(), stores.stream())
+                .toList();
+        applicableMetrics.setConfiguredStores(all);
         configured = indexByKey(
-                stores.stream().map(applicableMetrics::withApplicableMetrics).toList());
-        services.shared().budget().setStoreCount(stores.size());
-        List<RunningStore> newStores = buildStores(stores.stream()
-                .filter(store -> !serving.containsKey(store.spec().key()))
-                .toList());
+                all.stream().map(applicableMetrics::withApplicableMetrics).toList());
+        services.shared().budget().setStoreCount(all.size());
+        List<RunningStore> newStores = buildStores(stores);
         configurationListener.accept(configured);
-        List<StartedStore> removedStores = new ArrayList<>();
-        removeMatchingStores(pending, next -> !configured.containsKey(next.key()), removedStores);
-        removeMatchingStores(serving, running -> !configured.containsKey(running.key()), removedStores);
         serving.putAll(startStores(newStores, List.of()));
         updateStoreRegistry();
-        stopStores(removedStores);
         timers.tickSoon();
+    }
+
+    /** Gives one store the long probe interval of a follower node, until the node's leadership changes. */
+    public void probeAsFollower(StoreKey store) {
+        Objects.requireNonNull(serving.get(store)).store().leadershipChanged(false);
     }
 
     /** Rebuilds a store, as a reload does, when its first replica appears or its last one is skipped or forgotten. */

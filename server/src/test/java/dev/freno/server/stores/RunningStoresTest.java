@@ -169,7 +169,7 @@ class RunningStoresTest {
 
     private void start(Cluster... clusters) {
         group.leadershipChanged(true);
-        running.runOnly(configuration(clusters));
+        running.start(configuration(clusters));
         inventory.start();
         for (Cluster cluster : clusters) {
             Eventually.eventually(cluster.name, () -> check(cluster.name).isAllowed());

@@ -79,14 +79,18 @@ final class StoreConnectionCheck {
             settledAtNanos = Math.min(settledAtNanos, nowNanos + SETTLING_TIME.toNanos());
         }
 
-        // A server that hangs has no reading, and so no failure, until the store's ProbeDeadlineMillis has passed.
-        Duration timeout =
-                isDiscovering ? DISCOVERY_TIMEOUT : TIMEOUT.plus(config.probe().deadline());
+        Duration timeout = isDiscovering ? DISCOVERY_TIMEOUT : findProbeTimeout(report);
         if ((isComplete && nowNanos >= settledAtNanos) || pollsWithoutProgress >= timeout.dividedBy(POLL_INTERVAL)) {
             result = report;
             findings = node.findings(config.spec().key());
             node.probeRarely(config.spec().key());
         }
+    }
+
+    /** A server that hangs has no reading, and so no failure, until the store's {@code ProbeDeadlineMillis} has passed. */
+    private Duration findProbeTimeout(StoreReport report) {
+        boolean hasFailure = allReadings(report).anyMatch(host -> host.reading() instanceof Failure);
+        return hasFailure ? TIMEOUT : TIMEOUT.plus(config.probe().deadline());
     }
 
     /** Returns whether the store works. */

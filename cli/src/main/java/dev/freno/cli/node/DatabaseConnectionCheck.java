@@ -53,6 +53,9 @@ final class DatabaseConnectionCheck {
         boolean countsSessions = checks.stream().anyMatch(StoreConnectionCheck::hasCapacity);
         try (EmbeddedNode node = EmbeddedNode.start(List.of(), event -> {}, countsSessions)) {
             return new DatabaseConnectionCheck(checks, nanoTime).checkAllStores(node, out);
+        } catch (IllegalArgumentException unusableStore) {
+            out.println("error: " + unusableStore.getMessage());
+            return false;
         }
     }
 

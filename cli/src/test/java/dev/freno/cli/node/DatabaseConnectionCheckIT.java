@@ -19,6 +19,8 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code freno config check --connect}, which finds a wrong password before jobs have to wait because of it. */
 @Tag("slow")
@@ -131,6 +134,23 @@ class DatabaseConnectionCheckIT {
             assertThat(isFine).as(out.toString()).isFalse();
             assertThat(out.toString()).startsWith("error: mysql/shop").contains("no answer to the login");
         }
+    }
+
+    /** Regression: the command printed a stack trace. */
+    @Test
+    void fileWithoutACertificateIsAnErrorThatNamesTheStore(@TempDir Path directory)
+            throws InterruptedException, IOException {
+        Path authorities = Files.writeString(directory.resolve("ca.pem"), "no certificate");
+        String stores = """
+                {"MySQL": {"User": "freno", "TLS": {"Mode": "verify-ca", "CA": "%s"},
+                  "Clusters": {"shop": {"StaticHostsSettings": {"Hosts": ["no-such-name.invalid"]}}}}}""".formatted(authorities);
+        StringWriter out = new StringWriter();
+
+        boolean isFine = DatabaseConnectionCheck.run(
+                ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS), new PrintWriter(out, true));
+
+        assertThat(isFine).isFalse();
+        assertThat(out.toString()).startsWith("error: store mysql/shop: ").contains("ca.pem");
     }
 
     @Test

@@ -19,6 +19,7 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.sql.SqlFailure;
 import dev.freno.change.syntax.ClockReading;
 import dev.freno.change.syntax.NormalizedSql;
+import dev.freno.change.syntax.Span;
 import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.SqlTokenizer;
@@ -256,8 +257,8 @@ final class ScriptPlanner {
     /**
      * Whether the command's only job relies on its conditions and its values having the same time within a chunk. A later
      * statement with {@code {chunk}} can test the stored time. And in {@code SET expires = now() WHERE expires > now()},
-     * that time shows which rows are done if there is no checkpoint. Such a job skips the rows that expire while it runs,
-     * so it is refused if it stores more than the time.
+     * that time shows which rows are done if there is no checkpoint. Such a job would skip the rows that expire while it
+     * runs, so it is refused, unless another term, such as {@code revoked IS NULL}, can show which rows are done.
      */
     private boolean needsTimeOfChunk(ParsedJob task, @Nullable ChangePlan plan, List<SqlTemplate> changes)
             throws SQLException {
@@ -276,22 +277,27 @@ final class ScriptPlanner {
         }
         String obstacle = JobsTable.findAccessProblem(
                 connection(), Dialect.of(connection()), plan.key().table());
-        if (!obstacle.isEmpty()
-                && (safety.mayAccumulate() || !assignsOnlyTimes(task.changes().get(0)))) {
+        SqlTemplate update = task.changes().get(0);
+        if (obstacle.isEmpty() || !StoredTimes.canRowsExpire(connection(), update)) {
+            return !obstacle.isEmpty();
+        }
+        if (readsClockInEachTerm(update.of(safety.guardCondition()))) {
             throw new RefusedException(
                     Reason.NEEDS_CHECKPOINT,
                     "this job needs a checkpoint, so that it also changes the rows whose time passes while it runs. But "
                             + obstacle,
                     List.of());
         }
-        return !obstacle.isEmpty();
+        return false;
     }
 
-    private static boolean assignsOnlyTimes(SqlTemplate update) {
-        List<ClockReading> readings = ClockReading.findIn(update);
-        return update.tree().descendants(SqlStatement.Assignment.class).stream()
-                .allMatch(assignment -> readings.stream()
-                        .anyMatch(reading -> assignment.value().span().contains(reading.span())));
+    /** Each term of a {@link RepeatSafety#guardCondition} is in parentheses. */
+    private static boolean readsClockInEachTerm(SqlTemplate guard) {
+        List<ClockReading> readings = ClockReading.findIn(guard);
+        return IntStream.range(0, guard.tokens.size())
+                .filter(i -> guard.tokenEquals(i, "(") && guard.tokens.get(i).group() < 0)
+                .mapToObj(open -> new Span(guard, open, guard.findClosingParenthesis(open)))
+                .allMatch(term -> readings.stream().anyMatch(reading -> term.contains(reading.span())));
     }
 
     private boolean hasOtherJobs(int statementsOfJob) {

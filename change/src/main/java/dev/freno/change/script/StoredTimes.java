@@ -59,14 +59,23 @@ final class StoredTimes {
         return false;
     }
 
+    /** Returns whether a row can stop matching a statement as time passes, as with {@code WHERE expires > now()}. */
+    static boolean canRowsExpire(Connection connection, SqlTemplate change) throws SQLException {
+        return findComparisons(connection, change).stream().anyMatch(comparison -> !comparison.staysTrue());
+    }
+
+    private static List<ClockComparison> findComparisons(Connection connection, SqlTemplate change)
+            throws SQLException {
+        return ClockComparison.around(FixedTime.keepConfirmed(connection, FixedTime.findReadings(change, true)));
+    }
+
     /** Returns a stored column for which a condition of the statement could have another result; null if there is none. */
     @Nullable Column findTestedColumn(Connection connection, SqlTemplate change) throws SQLException {
         if (columns.isEmpty()) {
             return null;
         }
         Set<String> words = new SqlCode(change).words();
-        List<ClockReading> readings = FixedTime.keepConfirmed(connection, FixedTime.findReadings(change, true));
-        for (ClockComparison comparison : ClockComparison.around(readings)) {
+        for (ClockComparison comparison : findComparisons(connection, change)) {
             for (Column column : columns) {
                 if (words.contains(column.table())
                         && comparison.words().contains(column.name())

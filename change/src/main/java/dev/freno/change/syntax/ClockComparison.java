@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * A term of a condition that compares a column with the clock, such as {@code expires <= now()}.
@@ -12,8 +13,13 @@ import java.util.Set;
  * @param words the lower-case words of the term, which include the column
  * @param separatesEqualFromLater whether the result differs between a value that equals the time and a slightly later
  *     one. It does for {@code expires <= now()}, but not for {@code expires < now()}
+ * @param staysTrue whether a row that the term selects is certainly also selected at any later time. That is so for
+ *     {@code expires < now()}, but not for {@code expires > now()} or {@code NOT expires < now()}
  */
-public record ClockComparison(Set<String> words, Offset offset, boolean separatesEqualFromLater) {
+public record ClockComparison(Set<String> words, Offset offset, boolean separatesEqualFromLater, boolean staysTrue) {
+    private static final Set<String> BEFORE_PLAIN_TERM = Set.of("WHERE", "ON", "AND", "OR");
+    private static final Set<String> BEFORE_PLAIN_SUBQUERY = Set.of("IN", "EXISTS");
+    private static final Set<String> NEGATIONS = Set.of("NOT", "FALSE");
     private static final Set<String> BETWEEN_TERMS =
             Set.of("AND", "OR", "XOR", "WHERE", "ON", "HAVING", "WHEN", "THEN", "SELECT", "SET", "JOIN");
 
@@ -84,7 +90,7 @@ public record ClockComparison(Set<String> words, Offset offset, boolean separate
         if (sql.tokenEquals(term.start() - 1, "AND")) {
             Span previous = findTerm(new Span(sql, term.start() - 1, term.start() - 1));
             if (previous.tokens().stream().anyMatch(token -> token.matches("BETWEEN"))) {
-                return new ClockComparison(wordsOf(previous), Offset.of(term), true);
+                return new ClockComparison(wordsOf(previous), Offset.of(term), true, false);
             }
         }
         int at = term.start();
@@ -96,7 +102,24 @@ public record ClockComparison(Set<String> words, Offset offset, boolean separate
         Set<String> harmless = at < reading.start() ? Set.of("<", ">=", "BETWEEN") : Set.of(">", "<=");
         Offset offset =
                 operator.isEmpty() || operator.startsWith("BETWEEN") ? Offset.of(term) : findOffset(term, at, reading);
-        return new ClockComparison(wordsOf(term), offset, !harmless.contains(operator));
+        Set<String> upperBounds = at < reading.start() ? Set.of("<", "<=") : Set.of(">", ">=");
+        boolean staysTrue =
+                upperBounds.contains(operator) && !sql.tokenEquals(reading.start() - 1, "-") && !mayBeNegated(term);
+        return new ClockComparison(wordsOf(term), offset, !harmless.contains(operator), staysTrue);
+    }
+
+    /** Returns false if only {@code AND}, {@code OR}, {@code IN} and {@code EXISTS} lead from the condition to a term. */
+    private static boolean mayBeNegated(Span term) {
+        SqlTemplate sql = term.source();
+        for (int start = term.start(); start >= 0; start = sql.tokens.get(start).group()) {
+            boolean isPlain = sql.isKeyword(start - 1, BEFORE_PLAIN_TERM)
+                    || sql.tokenEquals(start - 1, "(")
+                    || (sql.isKeyword(start - 1, BEFORE_PLAIN_SUBQUERY) && !sql.tokenEquals(start - 2, "NOT"));
+            if (!isPlain) {
+                return true;
+            }
+        }
+        return IntStream.range(term.start(), term.end()).anyMatch(i -> sql.isKeyword(i, NEGATIONS));
     }
 
     /** What is added to the column counts as subtracted from the clock, as in {@code deleted + interval '30 days' < now()}. */

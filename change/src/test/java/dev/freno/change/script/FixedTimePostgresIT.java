@@ -156,21 +156,63 @@ class FixedTimePostgresIT extends FixedTimeContract {
     }
 
     /** Regression: the job used the time of each chunk, and so skipped the rows that had expired since its start. */
-    @Test
-    void updateOfTheTestedTimeAndOfAnotherColumnNeedsACheckpoint() throws SQLException {
-        execute(
-                "CREATE ROLE clerk",
-                "CREATE SCHEMA closed",
-                "CREATE TABLE closed.passes (id INT PRIMARY KEY, n INT, expires TIMESTAMPTZ)",
-                "GRANT USAGE ON SCHEMA closed TO clerk",
-                "GRANT SELECT, UPDATE ON closed.passes TO clerk");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "n = n + 1, expires = now() WHERE expires > now()",
+                "expires = now() WHERE expires > now()",
+                "expires = now() WHERE now() < expires",
+                "expires = now() WHERE NOT (expires IS NULL OR expires <= now())",
+                "expires = now() WHERE expires <= now() IS FALSE"
+            })
+    void updateWhoseRowsCanExpireNeedsACheckpoint(String update) throws SQLException {
+        createPassesWithoutJobsTable();
 
         assertThatExceptionOfType(RefusedException.class)
-                .isThrownBy(() -> planAsClerk("UPDATE passes SET n = n + 1, expires = now() WHERE expires > now()"))
-                .withMessageContaining("needs a checkpoint");
-        assertThat(planAsClerk("UPDATE passes SET expires = now() WHERE expires > now()")
+                .isThrownBy(() -> planAsClerk("UPDATE passes SET " + update))
+                .withMessageContainingAll("needs a checkpoint", "GRANT");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "revoked = now() WHERE revoked IS NULL AND expires < now() - interval '1 day'",
+                "revoked = now() WHERE revoked IS NULL AND expires > now()",
+                "revoked = now() WHERE revoked IS NULL AND seen <= now()",
+                "revoked = now(), n = n + 1 WHERE revoked IS NULL AND (n > 5 OR now() >= seen)",
+                "expires = now() + interval '1 day' WHERE expires <= now()"
+            })
+    void updateThatCannotSkipARowNeedsNoCheckpoint(String update) throws SQLException {
+        createPassesWithoutJobsTable();
+
+        assertThat(planAsClerk("UPDATE passes SET " + update).jobs()).hasSize(1);
+    }
+
+    /** Another column shows which rows are done, so the condition needs no time of the chunk. */
+    @Test
+    void updateThatAlsoMarksItsRowsKeepsOneTimeWithoutACheckpoint() throws SQLException {
+        createPassesWithoutJobsTable();
+
+        assertThat(planAsClerk("UPDATE passes SET revoked = now(), expires = now()"
+                                + " WHERE revoked IS NULL AND expires > now()")
                         .jobs())
-                .hasSize(1);
+                .allMatch(Script.Job::needsFixedTime);
+    }
+
+    /** The trigger makes a second update of a row visible, so no update of this table is idempotent. */
+    private void createPassesWithoutJobsTable() throws SQLException {
+        execute(
+                "DROP SCHEMA IF EXISTS closed CASCADE",
+                "DROP ROLE IF EXISTS clerk",
+                "CREATE ROLE clerk",
+                "CREATE SCHEMA closed",
+                "CREATE TABLE closed.passes (id INT PRIMARY KEY, n INT, expires TIMESTAMPTZ, revoked TIMESTAMPTZ,"
+                        + " seen TIMESTAMPTZ)",
+                "CREATE FUNCTION closed.touch() RETURNS trigger LANGUAGE plpgsql"
+                        + " AS $$ BEGIN NEW.seen := now(); RETURN NEW; END $$",
+                "CREATE TRIGGER touch BEFORE UPDATE ON closed.passes FOR EACH ROW EXECUTE FUNCTION closed.touch()",
+                "GRANT USAGE ON SCHEMA closed TO clerk",
+                "GRANT SELECT, UPDATE ON closed.passes TO clerk");
     }
 
     private Script planAsClerk(String sql) throws SQLException {

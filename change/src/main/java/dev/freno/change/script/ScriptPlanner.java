@@ -267,21 +267,30 @@ final class ScriptPlanner {
         }
         RepeatSafety safety = plan.repeatSafety();
         boolean hasSeveralStatements = task.changes().size() > 1;
-        if ((!hasSeveralStatements && safety.guardCondition().isEmpty())
-                || !StoredTimes.areTestedWithin(
-                        connection(), task.changes(), plan.effects().writes())) {
+        StoredTimes stored = hasSeveralStatements || !safety.guardCondition().isEmpty()
+                ? StoredTimes.findIfTestedWithin(
+                        connection(), task.changes(), plan.effects().writes())
+                : null;
+        if (stored == null) {
             return false;
+        }
+        boolean canRowsExpire = stored.canRowsExpire(connection(), task.changes());
+        if (hasSeveralStatements && canRowsExpire) {
+            throw new RefusedException(
+                    Reason.READS_OWN_WRITES,
+                    "a statement tests the time that an earlier one stores, so the conditions need the time of each"
+                            + " chunk, and would skip the rows whose time passes while the job runs. Write one fixed time in"
+                            + " place of each now(), also in the new values");
         }
         if (hasSeveralStatements) {
             return true;
         }
         String obstacle = JobsTable.findAccessProblem(
                 connection(), Dialect.of(connection()), plan.key().table());
-        SqlTemplate update = task.changes().get(0);
-        if (obstacle.isEmpty() || !StoredTimes.canRowsExpire(connection(), update)) {
+        if (obstacle.isEmpty() || !canRowsExpire) {
             return !obstacle.isEmpty();
         }
-        if (readsClockInEachTerm(update.of(safety.guardCondition()))) {
+        if (readsClockInEachTerm(task.changes().get(0).of(safety.guardCondition()))) {
             throw new RefusedException(
                     Reason.NEEDS_CHECKPOINT,
                     "this job needs a checkpoint, so that it also changes the rows whose time passes while it runs. But "

@@ -43,25 +43,41 @@ final class StoredTimes {
 
     private final Set<Column> columns = new LinkedHashSet<>();
 
-    /** Returns whether the conditions of a job test a time that the job itself stores. */
-    static boolean areTestedWithin(Connection connection, List<SqlTemplate> changes, List<Write> writes)
-            throws SQLException {
+    /**
+     * Returns the times that a job stores, if its only statement tests one of them, or if a statement tests a time of an
+     * earlier one; otherwise null.
+     */
+    static @Nullable StoredTimes findIfTestedWithin(
+            Connection connection, List<SqlTemplate> changes, List<Write> writes) throws SQLException {
         Catalog catalog = Catalog.of(connection, Dialect.of(connection));
         StoredTimes stored = new StoredTimes();
         SqlTokenizer syntax = changes.get(0).syntax;
         stored.addIndirect(catalog, syntax, writes, TriggerClock.findAll(catalog, syntax, writes));
+        boolean isTested = false;
+        for (int i = Math.min(1, changes.size() - 1); i < changes.size(); i++) {
+            stored.add(catalog, changes.get(Math.max(0, i - 1)));
+            isTested |= stored.findTestedColumn(connection, changes.get(i)) != null;
+        }
+        return isTested ? stored : null;
+    }
+
+    /**
+     * Returns whether a row can stop matching a statement as time passes, as with {@code WHERE expires > now()}. Among
+     * several statements, {@code seen = now()} only finds the rows in which the same chunk has stored the time.
+     */
+    boolean canRowsExpire(Connection connection, List<SqlTemplate> changes) throws SQLException {
         for (SqlTemplate change : changes) {
-            stored.add(catalog, change);
-            if (stored.findTestedColumn(connection, change) != null) {
-                return true;
+            for (ClockComparison comparison : findComparisons(connection, change)) {
+                boolean findsStoredTime = changes.size() > 1
+                        && comparison.isEquality()
+                        && columns.stream()
+                                .anyMatch(column -> comparison.words().contains(column.name()));
+                if (!comparison.staysTrue() && !findsStoredTime) {
+                    return true;
+                }
             }
         }
         return false;
-    }
-
-    /** Returns whether a row can stop matching a statement as time passes, as with {@code WHERE expires > now()}. */
-    static boolean canRowsExpire(Connection connection, SqlTemplate change) throws SQLException {
-        return findComparisons(connection, change).stream().anyMatch(comparison -> !comparison.staysTrue());
     }
 
     private static List<ClockComparison> findComparisons(Connection connection, SqlTemplate change)

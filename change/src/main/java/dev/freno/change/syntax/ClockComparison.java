@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
  * @param staysTrue whether a row that the term selects is certainly also selected at any later time. That is so for
  *     {@code expires < now()}, but not for {@code expires > now()} or {@code NOT expires < now()}
  */
-public record ClockComparison(Set<String> words, Offset offset, boolean separatesEqualFromLater, boolean staysTrue) {
+public record ClockComparison(
+        Set<String> words, Offset offset, boolean separatesEqualFromLater, boolean staysTrue, boolean isEquality) {
     private static final Set<String> BEFORE_PLAIN_TERM = Set.of("WHERE", "ON", "AND", "OR");
     private static final Set<String> BEFORE_PLAIN_SUBQUERY = Set.of("IN", "EXISTS");
     private static final Set<String> NEGATIONS = Set.of("NOT", "FALSE");
@@ -90,7 +91,7 @@ public record ClockComparison(Set<String> words, Offset offset, boolean separate
         if (sql.tokenEquals(term.start() - 1, "AND")) {
             Span previous = findTerm(new Span(sql, term.start() - 1, term.start() - 1));
             if (previous.tokens().stream().anyMatch(token -> token.matches("BETWEEN"))) {
-                return new ClockComparison(wordsOf(previous), Offset.of(term), true, false);
+                return new ClockComparison(wordsOf(previous), Offset.of(term), true, false, false);
             }
         }
         int at = term.start();
@@ -105,7 +106,8 @@ public record ClockComparison(Set<String> words, Offset offset, boolean separate
         Set<String> upperBounds = at < reading.start() ? Set.of("<", "<=") : Set.of(">", ">=");
         boolean staysTrue =
                 upperBounds.contains(operator) && !sql.tokenEquals(reading.start() - 1, "-") && !mayBeNegated(term);
-        return new ClockComparison(wordsOf(term), offset, !harmless.contains(operator), staysTrue);
+        return new ClockComparison(
+                wordsOf(term), offset, !harmless.contains(operator), staysTrue, operator.equals("="));
     }
 
     /** Returns false if only {@code AND}, {@code OR}, {@code IN} and {@code EXISTS} lead from the condition to a term. */

@@ -319,6 +319,28 @@ abstract class FixedTimeContract {
         assertThat(countRows("orders WHERE note = 'x'")).isEqualTo(5);
     }
 
+    /** Regression: these statements used the time of each chunk, although only the last one stores a time. */
+    @Test
+    void statementsOfOneChunkChangeTheRowsThatMatchedAtTheirStart() throws SQLException {
+        String script = "INSERT INTO old_orders (id) SELECT id FROM orders WHERE created > %1$s AND {chunk};"
+                + " UPDATE orders SET created = %1$s WHERE created > %1$s AND {chunk}";
+        Command command = new Command(script.formatted(NOW), ResumeMode.RESTART);
+        letOneOrderGrowOld();
+        command.finish();
+        assertThat(countRows("old_orders")).isEqualTo(10);
+    }
+
+    /** Regression: the first statement skipped the rows that had expired since the job's start. */
+    @Test
+    void statementsOfOneChunkThatNeedItsTimeAreRefusedIfTheirRowsCanExpire() throws SQLException {
+        String script = "UPDATE orders SET seen = %1$s WHERE created %2$s %1$s AND {chunk};"
+                + " UPDATE orders SET note = 'x' WHERE seen = %1$s AND {chunk}";
+
+        assertRefused(script.formatted(NOW, ">"), "time of each chunk", "fixed time");
+        new Command(script.formatted(NOW, "<"), ResumeMode.RESTART).finish();
+        assertThat(countRows("orders WHERE note = 'x'")).isEqualTo(10);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             DELETE FROM items WHERE order_id IN (SELECT id FROM due); DELETE FROM orders WHERE created < NOW()      | the view

@@ -20,6 +20,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Iterable, Iterator
+from pathlib import Path
 from typing import NamedTuple
 
 from freno import Permission
@@ -36,6 +37,9 @@ MISPLACED_QUOTE = re.compile(r'^[\s=\ufeff]*"|\\"')
 AMBIGUOUS_DATE = re.compile(r" *\d\d?([-/.])\d\d?\1(\d\d|\d{4})(,?[ T]+\d\d?:\d\d.*)? *")
 # With such a line end, LOAD DATA LOCAL takes a whole chunk for one row, and drops the other rows with only a warning.
 CARRIAGE_RETURN_AS_LINE_END = re.compile(r"terminated\s+by\W*(\\r|0x0d|x'0d)", re.IGNORECASE)
+SOURCED_FILE = re.compile(r"""(?:\bsource|\\\.)\s+([^\s;'"]+)""", re.IGNORECASE)
+# PostgreSQL's COPY accepts each line end.
+LOAD_STATEMENT = re.compile(r"\bload\s+data\b|\bfrom\s+p?stdin\b|\bpsql\b", re.IGNORECASE)
 QUOTING_ADVICE = 'Enclose the whole value in ", and write each " inside it twice'
 
 
@@ -68,6 +72,25 @@ def read_rows(lines: Iterable[str], separator: str) -> Iterator[Row]:
             first_line = reader.line_num + 1
     except csv.Error as error:
         raise ValueError(f"line {first_line}: {error}. {QUOTING_ADVICE}, or correct --separator") from error
+
+
+def read_statements(command: list[str]) -> str:
+    """Returns the command's arguments, and the text of each file that the mysql client is to read with source."""
+    arguments = " ".join(command)
+    paths = [Path(name).expanduser() for name in SOURCED_FILE.findall(arguments)]
+    return " ".join([arguments, *(path.read_text(errors="replace") for path in paths if path.is_file())])
+
+
+def refuse_carriage_returns(rows: Iterable[Row]) -> Iterator[Row]:
+    """A statement that this script cannot see may expect the input's line ends, which the chunks do not keep."""
+    for row in rows:
+        if row.first_line == 1 and row.text.endswith(("\r", "\r\n")):
+            raise row.refuse(
+                "the row ends with a carriage return, but COMMAND shows no statement, whose line end this script"
+                " could check. Give the statement as an argument, or make sure that it has LINES TERMINATED BY '\\n'"
+                " and convert the input with dos2unix"
+            )
+        yield row
 
 
 def check_header(row: Row, header: str) -> None:
@@ -161,12 +184,16 @@ def main() -> None:
     if len(arguments) < 3 or len(separator) != 1:
         sys.exit(__doc__)
     app, store, *command = arguments
-    if CARRIAGE_RETURN_AS_LINE_END.search(" ".join(command)):
+    statements = read_statements(command)
+    if CARRIAGE_RETURN_AS_LINE_END.search(statements):
         sys.exit("error: rows are sent with a line feed. Write LINES TERMINATED BY '\\n', also for a file with CRLF")
     csv.field_size_limit(MAX_VALUE_CHARACTERS)
     # Bytes that are not UTF-8 pass unchanged: the server judges them by the statement's character set.
     with open(sys.stdin.fileno(), encoding="utf-8-sig", errors="surrogateescape", newline="") as lines:
-        rows = select_data_rows(read_rows(lines, separator), options.get("--header", ""))
+        rows = read_rows(lines, separator)
+        if not LOAD_STATEMENT.search(statements):
+            rows = refuse_carriage_returns(rows)
+        rows = select_data_rows(rows, options.get("--header", ""))
         load_chunks(Permission(app, store), join_into_chunks(rows, separator, "--any-dates" in options), command)
 
 

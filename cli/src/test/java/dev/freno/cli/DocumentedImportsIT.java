@@ -178,7 +178,7 @@ class DocumentedImportsIT {
     @Test
     void csvScriptLoadsSeveralChunksAndStopsAtTheFirstError() throws IOException {
         List<String> output = runScript(
-                "python3 load_csv.py import main1 sh -c 'mkdir once 2>/dev/null && wc -l || exit 7' <orders.csv 2>&1 || echo $?");
+                "python3 load_csv.py import main1 sh -c 'mkdir once 2>/dev/null && wc -l || exit 7' psql <orders.csv 2>&1 || echo $?");
 
         assertThat(output).hasSize(3).endsWith("Loaded " + output.getFirst() + " lines of the input.", "7");
     }
@@ -200,7 +200,8 @@ class DocumentedImportsIT {
             """)
     void csvScriptSendsRowsThatEveryServerReadsAlike(String separator, String file, String sent) throws IOException {
         Files.writeString(directory.resolve("orders.csv"), insertControlCharacters(file));
-        runScript("python3 load_csv.py --separator='" + separator + "' import main1 cat <orders.csv >chunks");
+        runScript(
+                "python3 load_csv.py --separator='" + separator + "' import main1 sh -c cat psql <orders.csv >chunks");
         assertThat(Files.readString(directory.resolve("chunks"))).isEqualTo(insertControlCharacters(sent));
     }
 
@@ -227,6 +228,31 @@ class DocumentedImportsIT {
     void csvScriptRefusesAStatementThatExpectsCarriageReturns(String clause) throws IOException {
         runScript(expectingFailure(
                 "python3 load_csv.py import main1 sh -c cat \"" + clause + "\" <orders.csv", "error: .* line feed"));
+    }
+
+    /** Regression: the same happened if the mysql client read the statement from a file. */
+    @ParameterizedTest
+    @ValueSource(strings = {"source load.sql", "SET autocommit = 0; SOURCE load.sql;", "\\. load.sql"})
+    void csvScriptChecksTheStatementInASourcedFile(String source) throws IOException {
+        String load = "python3 load_csv.py import main1 sh -c cat '" + source + "' <orders.csv";
+        Files.writeString(directory.resolve("orders.csv"), "1,a\r\n2,b\r\n");
+
+        Files.writeString(directory.resolve("load.sql"), "LOAD DATA LINES TERMINATED BY '\\r\\n'");
+        Files.writeString(directory.resolve("corrected.sql"), "LOAD DATA LINES TERMINATED BY '\\n'");
+
+        assertThat(runScript(expectingFailure(load, "error: .* line feed"), "mv corrected.sql load.sql", load))
+                .containsExactly("1,a", "2,b");
+    }
+
+    /** Regression: the same happened if a script of the user had the statement. */
+    @Test
+    void csvScriptRemovesCarriageReturnsOnlyForAStatementThatItCanCheck() throws IOException {
+        Files.writeString(directory.resolve("orders.csv"), "1,a\r\n2,b\r\n");
+
+        assertThat(runScript(
+                        expectingFailure("python3 load_csv.py import main1 cat <orders.csv", "error: .* no statement"),
+                        "python3 load_csv.py import main1 sh -c cat psql -f load.sql <orders.csv"))
+                .containsExactly("1,a", "2,b");
     }
 
     @Test

@@ -394,6 +394,50 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
                 .withMessageContainingAll("another type or collation", "former order up to ('100')", "--restart");
     }
 
+    /** Regression: a checkpoint of release 1.x has no key order, so the job continued in the new order, and skipped rows. */
+    @ParameterizedTest
+    @CsvSource({"INT, VARCHAR(9)", "VARCHAR(9), INT"})
+    void checkpointWithoutKeyOrderIsUnusableIfItsKeysShowAMigration(String before, String after) throws SQLException {
+        createFlags();
+        changeTypeOfKey(before);
+        stopAfterOneChunk(INCREMENT);
+        removeKeyOrderFromCheckpoint();
+        changeTypeOfKey(after);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> runToEnd(createCommand(RESUME, INCREMENT)))
+                .withMessageContainingAll("another type or collation", "--restart")
+                .withMessageNotContaining("is above");
+        assertThat(assertAsks(AUTOMATIC, INCREMENT.replace("10", "11"))).hasMessageNotContaining("is above");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INT, BIGINT", "VARCHAR(9), VARCHAR(20)"})
+    void checkpointWithoutKeyOrderSurvivesNewRowsAndAWiderKey(String before, String after) throws SQLException {
+        createFlags();
+        changeTypeOfKey(before);
+        stopAfterOneChunk(INCREMENT);
+        removeKeyOrderFromCheckpoint();
+        changeTypeOfKey(after);
+        executeSql("INSERT INTO flags (id, flag) SELECT n, 1 FROM numbers WHERE n > 990");
+
+        assertThat(assertAsks(AUTOMATIC, INCREMENT)).hasMessageContaining("only if no migration");
+        assertThat(assertAsks(AUTOMATIC, INCREMENT.replace("10", "11")))
+                .hasMessageContainingAll("is above", "only if no migration");
+        runToEnd(createCommand(RESUME, INCREMENT));
+
+        assertThat(countRows("flags WHERE flag = 10")).isEqualTo(300);
+    }
+
+    private void changeTypeOfKey(String type) throws SQLException {
+        executeSql("ALTER TABLE flags "
+                + inDialect("ALTER id TYPE %1$s USING id::%1$s", "MODIFY id %s").formatted(type));
+    }
+
+    private void removeKeyOrderFromCheckpoint() throws SQLException {
+        executeSql("UPDATE freno_jobs SET ends_at = REGEXP_REPLACE(ends_at, '&key_order=[^&]*', '')");
+    }
+
     @Test
     void checkpointSurvivesALongerTextKeyButNotAnotherCollation() throws SQLException {
         createFlags();

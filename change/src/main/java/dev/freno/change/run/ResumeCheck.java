@@ -222,15 +222,26 @@ final class ResumeCheck {
                 && plan.key().isUnique()
                 && hasPositionInPlannedTable()
                 && keyColumns(checkpoint, plan).equals(plan.key().columnNamesForCheckpoint())
-                && (hasKeyOfOtherOrder(checkpoint, plan)
+                && (hasKeyOfOtherOrder(connection, saved, plan)
                         || !plan.key().isComparableWith(connection, RowKey.decode(doneTo)));
     }
 
-    /** Returns whether the checkpoint's key columns are sorted differently now. Checkpoints from before 2.0 cannot tell. */
-    static boolean hasKeyOfOtherOrder(Checkpoint checkpoint, ChangePlan plan) {
-        return !checkpoint.keyOrder().isEmpty()
-                && checkpoint.keyColumns().equals(plan.key().columnNamesForCheckpoint())
-                && !checkpoint.keyOrder().equals(plan.key().describeSortOrder());
+    /** Returns whether the key columns of a checkpoint without a key list are known to be sorted differently now. */
+    static boolean hasKeyOfOtherOrder(Connection connection, SavedCheckpoint saved, ChangePlan plan)
+            throws SQLException {
+        Checkpoint checkpoint = saved.checkpoint();
+        if (!keyColumns(checkpoint, plan).equals(plan.key().columnNamesForCheckpoint())) {
+            return false;
+        }
+        if (!checkpoint.keyOrder().isEmpty()) {
+            return !checkpoint.keyOrder().equals(plan.key().describeSortOrder());
+        }
+        Catalog catalog = Catalog.of(connection, plan.key().dialect());
+        boolean isSameTable = saved.table().isEmpty()
+                || catalog.resolveExisting(plan.key().table()).equals(catalog.resolve(saved.table()));
+        return isSameTable
+                && plan.key().isUnique()
+                && new FormerKeyOrder(connection, plan.key()).contradicts(checkpoint.position());
     }
 
     /**

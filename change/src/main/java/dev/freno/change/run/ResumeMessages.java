@@ -90,6 +90,7 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
                 ? "changes no further row for this job"
                 : saved.checkpoint().list() == null
                         ? "changes only the rows after that key, and leaves out the rows that were added since the job began"
+                                + warnOfUnknownKeyOrder()
                         : "changes only the rows that are left in the key list";
         String processedRows = plan.repeatSafety().mayAccumulate()
                 ? ", so a processed row that still matches gets the job's change a second time"
@@ -116,9 +117,18 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
 
     private String describeRemainingRows() throws SQLException {
         Checkpoint checkpoint = saved.checkpoint();
-        boolean isLimit = checkpoint.postponed().isEmpty() && !ResumeCheck.hasKeyOfOtherOrder(checkpoint, plan);
-        String key = isLimit ? formatLastKey() : "";
-        return key.isEmpty() ? "" : "(" + ResumeCheck.keyColumns(checkpoint, plan) + ") is above (" + key + ")";
+        String key = checkpoint.postponed().isEmpty() ? formatLastKey() : "";
+        return key.isEmpty() || ResumeCheck.hasKeyOfOtherOrder(connection, saved, plan)
+                ? ""
+                : "(" + ResumeCheck.keyColumns(checkpoint, plan) + ") is above (" + key + ")" + warnOfUnknownKeyOrder();
+    }
+
+    private String warnOfUnknownKeyOrder() {
+        Checkpoint checkpoint = saved.checkpoint();
+        return checkpoint.keyOrder().isEmpty() && !checkpoint.keyColumns().equals(TableKey.NO_KEY)
+                ? ". That is right only if no migration has reordered the key since, as by another type or collation,"
+                        + " which a checkpoint from before freno 2.0 does not record"
+                : "";
     }
 
     private String formatLastKey() throws SQLException {

@@ -72,7 +72,7 @@ final class PostgreSqlRoutines {
      * {@code tgisinternal} is set not only for the server's own triggers, but also for those that a partition inherits.
      */
     private static final String TRIGGERS = PostgreSqlCatalog.PARTS
-            + "SELECT DISTINCT tgname, tgtype & 3 = 3 AS is_before_row, tgtype & 1 = 0 AS is_per_statement,"
+            + "SELECT DISTINCT tgname, tgtype & 2 = 2 AS is_before, tgtype & 1 = 0 AS is_per_statement,"
             + " (SELECT CASE WHEN bool_and(attgenerated = '') THEN string_agg(attname, chr(10) ORDER BY attname) END"
             + " FROM pg_attribute WHERE attrelid = tgrelid AND attnum = ANY (tgattr)) AS update_of,"
             + " prosrc || CASE WHEN tgqual IS NULL THEN '' ELSE pg_get_triggerdef(pg_trigger.oid) END"
@@ -196,16 +196,19 @@ final class PostgreSqlRoutines {
             } else if (source.isEmpty() && HARMLESS_TRIGGERS.contains(function)) {
                 source = "RETURN NEW";
             }
+            boolean isBefore = "t".equals(row.get("is_before"));
+            boolean isPerStatement = "t".equals(row.get("is_per_statement"));
             triggers.add(new Routine(
                     row.getOrDefault("tgname", ""),
                     PostgreSqlNames.toLowerCase(row.getOrDefault("nspname", "")),
-                    "t".equals(row.get("is_before_row")) ? Routine.Kind.BEFORE_ROW_TRIGGER : Routine.Kind.OTHER_TRIGGER,
+                    isBefore && !isPerStatement ? Routine.Kind.BEFORE_ROW_TRIGGER : Routine.Kind.OTHER_TRIGGER,
                     source.isEmpty() ? Behavior.UNKNOWN : Behavior.AS_IN_SOURCE,
                     source.isEmpty() ? null : source,
                     !"v".equals(row.get("provolatile")),
                     "i".equals(row.get("provolatile")),
                     new Routine.Firing(
-                            "t".equals(row.get("is_per_statement")),
+                            isPerStatement,
+                            isBefore,
                             PostgreSqlNames.toLowerCase(row.getOrDefault("update_of", ""))
                                     .lines()
                                     .toList(),

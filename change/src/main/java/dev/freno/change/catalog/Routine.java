@@ -37,11 +37,12 @@ public record Routine(
      */
     public record Firing(
             boolean isPerStatement,
+            boolean isBefore,
             List<String> updateOf,
             boolean hasRecursionGuard,
             List<String> transitionTables,
             String condition) {
-        static final Firing EACH_ROW = new Firing(false, List.of(), false, List.of(), "");
+        static final Firing EACH_ROW = new Firing(false, false, List.of(), false, List.of(), "");
 
         public boolean isFiredByUpdateOf(Set<String> columns) {
             return updateOf.isEmpty() || updateOf.stream().anyMatch(columns::contains);

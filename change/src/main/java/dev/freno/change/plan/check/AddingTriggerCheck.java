@@ -195,6 +195,28 @@ final class AddingTriggerCheck {
         return statement.of(statement.textOfTokenRange(0, verb));
     }
 
+    /** Whether a trigger runs once for each statement, or runs after a row and may query other rows that the job changes. */
+    boolean seesChunks(Routine trigger, ExpressionEffects code) {
+        List<SqlCode> bodies = findBodies(code);
+        return trigger.firing().isPerStatement()
+                || (trigger.kind() == Routine.Kind.OTHER_TRIGGER
+                        && code.reads().stream()
+                                .filter(effects::statementChanges)
+                                .anyMatch(read -> !code.viewDefinitions().isEmpty()
+                                        || bodies.stream()
+                                                .flatMap(body -> body.sql().splitStatements().stream())
+                                                .anyMatch(sql -> queriesOtherRows(sql, read.table()))));
+    }
+
+    /** Returns the readable bodies of the routines and views that a trigger uses. */
+    List<SqlCode> findBodies(ExpressionEffects code) {
+        return Stream.concat(
+                        code.calledRoutines().stream()
+                                .flatMap(routine -> Stream.ofNullable(SqlCode.ofBody(syntax, routine.source()))),
+                        code.viewDefinitions().values().stream())
+                .toList();
+    }
+
     /** Whether a table is the source of a query or a join, other than to fetch the trigger's own row. */
     private boolean queriesOtherRows(SqlTemplate sql, TableId table) {
         return IntStream.range(0, sql.tokens.size()).anyMatch(i -> queriesOtherRows(sql, i, table));

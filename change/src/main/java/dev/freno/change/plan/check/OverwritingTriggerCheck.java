@@ -35,6 +35,8 @@ import java.util.stream.IntStream;
  * <p>The check follows each value that depends on the chunks, and accepts only the uses that are known to be harmless. For
  * example, {@code SET n = (SELECT count(*) FROM posts …)} is right after the last chunk. In contrast,
  * {@code SET flag = true WHERE EXISTS (SELECT FROM posts …)} sees the posts that later chunks delete, and the flag stays.
+ * A body in which a value could travel unnoticed, as through {@code GET DIAGNOSTICS}, is refused as a whole.
+ * {@link TriggerRelayCheck} makes sure that no value travels through a table.
  */
 final class OverwritingTriggerCheck {
     /** What it means if a condition holds. */
@@ -55,13 +57,21 @@ final class OverwritingTriggerCheck {
     private static final Pattern DIFFERS_FROM_QUERIED_COLUMN =
             Pattern.compile("(IS DISTINCT FROM|< ?>|! ?=) \\( SELECT (\\w+ \\. )?(?<column>\\w+) FROM ");
 
+    /** Matches the text {@code 'UPDATE %I SET …'}, but not the {@code 'UPDATE'} that a trigger compares with {@code TG_OP}. */
+    private static final Pattern WRITING_SQL = Pattern.compile("(?i)\\b(INSERT|UPDATE|DELETE|MERGE)\\s");
+
+    /** The built-in functions that keep their argument for a later statement. */
+    private static final Set<String> STORING_FUNCTIONS = Set.of("set_config", "setval");
+
+    private static final Set<String> WORDS_THAT_RANK_ROWS = Set.of("LIMIT", "OFFSET", "FETCH", "OVER");
+
     private final Catalog catalog;
     private final JobEffects effects;
     private final SqlTokenizer syntax;
     private final AddingTriggerCheck queries;
     private final Routine trigger;
     private final ExpressionEffects code;
-    private final Set<String> writingRoutines;
+    private final Set<String> writingRoutines = new HashSet<>(STORING_FUNCTIONS);
     private final Set<String> aggregates = new HashSet<>();
 
     OverwritingTriggerCheck(
@@ -73,21 +83,29 @@ final class OverwritingTriggerCheck {
         this.queries = queries;
         this.trigger = trigger;
         this.code = ExpressionEffects.ofRoutine(catalog, syntax, trigger);
-        this.writingRoutines = code.writingRoutines().stream()
-                .filter(routine -> routine.kind() == Routine.Kind.FUNCTION)
-                .map(routine -> Names.normalize(routine.name()))
-                .collect(Collectors.toSet());
         for (Routine routine : code.calledRoutines()) {
             SqlCode body = SqlCode.ofBody(syntax, routine.source());
             if (body != null && !code.writingRoutines().isEmpty()) {
                 aggregates.addAll(queries.findAggregates(body));
+                if (routine.kind() == Routine.Kind.FUNCTION
+                        && !ExpressionEffects.ofRoutine(catalog, syntax, routine)
+                                .writingRoutines()
+                                .isEmpty()) {
+                    writingRoutines.add(Names.normalize(routine.name()));
+                }
             }
         }
     }
 
     void check() throws SQLException {
+        if (trigger.firing().isPerStatement() && code.calledRoutines().stream().anyMatch(this::writesWithExecute)) {
+            throw refusal("runs once for each statement, and writes with EXECUTE, which freno cannot analyse");
+        }
         if (code.writingRoutines().isEmpty()) {
             return;
+        }
+        if (trigger.firing().isBefore() && code.reads().stream().anyMatch(effects::statementChanges)) {
+            throw refusal("runs before each statement, and reads rows that earlier chunks have changed");
         }
         for (Routine routine : code.calledRoutines()) {
             SqlCode source = SqlCode.ofBody(syntax, routine.source());
@@ -95,17 +113,33 @@ final class OverwritingTriggerCheck {
                 continue;
             }
             TriggerBody body = new TriggerBody(source, writingRoutines);
+            boolean writes = routine.equals(trigger) || writingRoutines.contains(Names.normalize(routine.name()));
+            String untraceable = writes && queries.seesChunks(trigger, code) ? body.findUntraceableStep() : "";
+            if (!untraceable.isEmpty()) {
+                throw refusal("runs once for each statement or reads rows that the job changes, and has " + untraceable
+                        + ", which freno cannot analyse");
+            }
             for (IndirectRead read : code.reads()) {
                 if (effects.statementChanges(read) && !isCorrectedByLastChunk(source, body, read.table())) {
                     throw refusal(
                             "writes depending on rows of " + read.table().displayName() + " that later chunks change");
                 }
             }
-            if (trigger.firing().isPerStatement() && (buildsOnOwnResult(source, body) || usesTotalOfChunk(body))) {
+            if (trigger.firing().isPerStatement()
+                    && (buildsOnOwnResult(source, body) || usesTotalOfChunk(body) || !usesChangedRowsOneByOne(body))) {
                 throw refusal("runs once for each statement, and what it writes depends on the number or size of"
                         + " the statements");
             }
         }
+    }
+
+    private boolean writesWithExecute(Routine routine) {
+        SqlCode source = SqlCode.ofSource(syntax, routine.source());
+        return source != null
+                && source.sql().containsKeyword(Set.of("EXECUTE"))
+                && source.sql().tokens.stream()
+                        .anyMatch(token -> token.isLiteral()
+                                && WRITING_SQL.matcher(token.text()).find());
     }
 
     private RefusedException refusal(String cause) {
@@ -120,26 +154,25 @@ final class OverwritingTriggerCheck {
         List<TableId> views = findReadingViews(table);
         Predicate<Use> readsTable = use -> queriesChangedRows(use, table)
                 || views.stream().anyMatch(view -> queries.queriesOtherRows(use.sql(), use.token(), view))
-                || (readers.contains(nameAt(use.sql(), use.token()))
-                        && use.sql().tokenEquals(use.token() + 1, "("));
+                || (readers.contains(nameAt(use.sql(), use.token())) && use.isCall());
         List<SqlCode.Change> changes = source.changes();
         for (Use use : body.follow(readsTable)) {
             boolean isHarmless = body.isInCondition(use)
                     ? isHarmlessCondition(use, body.findBranches(use), table) || isComparedWithAssignedColumn(use, body)
                     : !body.isInWrite(use) || isRebuilt(use, changes) || isHarmlessOperand(use, table);
-            if (!isHarmless) {
+            if (!isHarmless || body.passesOn(use)) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Returns the lower-case names of the called functions that only read, and that read what the job changes in a table. */
+    /** Returns the lower-case names of the called functions that read what the job changes in a table. */
     private Set<String> findReadingFunctions(TableId table) throws SQLException {
         Set<String> names = new HashSet<>();
         for (Routine routine : code.calledRoutines()) {
             if (routine.source() != null
-                    && !code.writingRoutines().contains(routine)
+                    && routine.kind() != Routine.Kind.OTHER_TRIGGER
                     && ExpressionEffects.ofRoutine(catalog, syntax, routine).reads().stream()
                             .anyMatch(read -> read.table().equals(table) && effects.statementChanges(read))) {
                 names.add(Names.normalize(routine.name()));
@@ -190,7 +223,7 @@ final class OverwritingTriggerCheck {
 
     /** If both branches write the same columns, the last chunk decides. */
     private boolean isHarmlessCondition(Use use, Branches branches, TableId table) {
-        if (use.sql().tokenEquals(0, "FOR")) {
+        if (use.isInQueryOfLoop()) {
             return branches.ifTrue().isEmpty() || yieldsSameRows(use, table);
         }
         Test test = findTest(use);
@@ -230,7 +263,7 @@ final class OverwritingTriggerCheck {
     /** Whether a query computes a value for each key, even for a key whose last row the job has removed. */
     private boolean yieldsSameRows(Use use, TableId table) {
         SqlTemplate sql = use.sql();
-        if (use.origin() != null || sql.tokenEquals(use.token() + 1, "(")) {
+        if (use.origin() != null || use.isCall()) {
             return true;
         }
         int join = sql.tokenEquals(use.token() - 1, ".") ? use.token() - 3 : use.token() - 1;
@@ -344,16 +377,57 @@ final class OverwritingTriggerCheck {
 
     /** Whether a write depends on an aggregate of a transition table, other than in a way that adds up over the chunks. */
     private boolean usesTotalOfChunk(TriggerBody body) {
-        Predicate<Use> isTotal = use -> {
-            SqlTemplate sql = use.sql();
-            return aggregates.contains(nameAt(sql, use.token()))
-                    && !nameAt(sql, use.token()).equals("array_agg")
-                    && sql.tokenEquals(use.token() + 1, "(")
-                    && !Collections.disjoint(
-                            findWordsAfter(use), trigger.firing().transitionTables())
-                    && !isRecount(use);
-        };
-        return body.follow(isTotal).stream().anyMatch(use -> body.affectsWrite(use) && !addsUp(use, body));
+        return body.follow(use -> isAggregateOfChunk(use) && !isRecount(use)).stream()
+                .anyMatch(use -> body.affectsWrite(use) && !addsUp(use, body));
+    }
+
+    private boolean isAggregateOfChunk(Use use) {
+        String name = nameAt(use.sql(), use.token());
+        return aggregates.contains(name)
+                && !name.equals("array_agg")
+                && use.isCall()
+                && !Collections.disjoint(findWordsAfter(use), trigger.firing().transitionTables());
+    }
+
+    /** Whether each row of a transition table has the same effect whichever other rows are in its chunk. */
+    private boolean usesChangedRowsOneByOne(TriggerBody body) {
+        List<Use> uses = body.follow(use -> trigger.firing().transitionTables().contains(nameAt(use.sql(), use.token()))
+                && !use.sql().isQualifier(use.token()));
+        return uses.stream()
+                .filter(body::affectsWrite)
+                .allMatch(use -> isUseOfSingleRows(use, body) && !body.followsDeleteWithout(use, uses));
+    }
+
+    /** Accepts a test for a row, a total, a loop over the rows, a list of keys, and the rows that a change reads. */
+    private boolean isUseOfSingleRows(Use use, TriggerBody body) {
+        Use query = use.query();
+        if (findTest(use) != Test.OTHER && !use.sql().tokenEquals(findOpeningOfQuery(use) - 1, "IN")) {
+            return writesOnlyIfRowsExist(use, body);
+        }
+        if (findQueryAround(query).sql().containsKeyword(WORDS_THAT_RANK_ROWS)) {
+            return false;
+        }
+        boolean isTotal = !new SqlCode(query.sql()).words().contains("array_agg")
+                && IntStream.range(0, query.token()).anyMatch(i -> isAggregateOfChunk(query.at(i)));
+        if (isTotal || query.isInQueryOfLoop()) {
+            return true;
+        }
+        if (use.origin() != null) {
+            return textBefore(use.sql(), use.token()).matches("(?s).*(= ANY \\(|UNNEST \\(|IN ARRAY)");
+        }
+        return findTest(use) == Test.OTHER
+                ? !body.isInCondition(use) && use.findAssignment() == null
+                : writesOnlyIfRowsExist(use, body);
+    }
+
+    /** Some chunk has such a row exactly if the plain statement has one. In contrast, any chunk can lack it. */
+    private static boolean writesOnlyIfRowsExist(Use use, TriggerBody body) {
+        boolean rowsExist = findTest(use) == Test.ROWS_EXIST;
+        if (!body.isInCondition(use)) {
+            return rowsExist && use.findAssignment() == null;
+        }
+        Branches branches = body.findBranches(use);
+        return (rowsExist ? branches.ifFalse() : branches.ifTrue()).isEmpty();
     }
 
     /** A query that also reads a table which the job changes takes only its keys from the transition table. */
@@ -367,10 +441,13 @@ final class OverwritingTriggerCheck {
 
     private static boolean addsUp(Use use, TriggerBody body) {
         if (findTest(use) != Test.OTHER) {
-            return true;
+            return writesOnlyIfRowsExist(use, body);
+        }
+        if (body.callsWritingRoutine(use)) {
+            return false;
         }
         if (body.isInCondition(use)) {
-            return use.sql().tokenEquals(0, "FOR");
+            return use.isInQueryOfLoop();
         }
         EmbeddedAssignment assignment = use.findAssignment();
         if (assignment != null) {

@@ -2,6 +2,8 @@ package dev.freno.change.plan.check;
 
 import static dev.freno.change.plan.check.EmbeddedAssignment.nameAt;
 
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.Catalog.TriggerEvent;
 import dev.freno.change.plan.effects.SqlCode;
 import dev.freno.change.syntax.SqlTemplate;
 import java.util.ArrayList;
@@ -19,8 +21,38 @@ import org.jspecify.annotations.Nullable;
 /** Follows the result of a query through the variables of a PL/pgSQL body, to the writes that it affects. */
 final class TriggerBody {
     private static final Set<String> WORDS_WITHOUT_OPERAND = Set.of("DECLARE", "BEGIN", "ELSE", "LOOP", "EXCEPTION");
+    private static final Set<String> LOOPS = Set.of("FOR", "FOREACH");
     private static final Set<String> WORDS_BEFORE_CONDITION =
             Set.of("IF", "ELSIF", "ELSEIF", "CASE", "WHEN", "WHILE", "FOR", "FOREACH");
+
+    /** The statements whose results {@link #follow} can trace, besides declarations and assignments. */
+    private static final Set<String> KNOWN_STATEMENTS = Set.of(
+            "DECLARE",
+            "BEGIN",
+            "END",
+            "EXCEPTION",
+            "IF",
+            "ELSIF",
+            "ELSEIF",
+            "ELSE",
+            "CASE",
+            "WHEN",
+            "FOR",
+            "FOREACH",
+            "CONTINUE",
+            "RETURN",
+            "RAISE",
+            "NULL",
+            "NOTIFY",
+            "LOCK",
+            "SELECT",
+            "PERFORM",
+            "WITH",
+            "INSERT",
+            "UPDATE",
+            "DELETE",
+            "TRUNCATE",
+            "REFRESH");
 
     /**
      * A statement, or the condition of an {@code IF} or a loop.
@@ -43,6 +75,19 @@ final class TriggerBody {
             SqlTemplate sql, int token, int step, @Nullable Use origin) {
         Use query() {
             return origin == null ? this : origin;
+        }
+
+        boolean isCall() {
+            return sql.tokenEquals(token + 1, "(");
+        }
+
+        boolean isInQueryOfLoop() {
+            return sql.tokenEquals(0, "FOR");
+        }
+
+        /** Returns another place in the same statement. */
+        Use at(int otherToken) {
+            return new Use(sql, otherToken, step, null);
         }
 
         /** Returns the assignment after {@code SET} in whose value this place is; null if there is none. */
@@ -89,6 +134,43 @@ final class TriggerBody {
                 : size;
     }
 
+    /** Describes the first step through which a value can travel unnoticed by {@link #follow}; empty if there is none. */
+    String findUntraceableStep() {
+        boolean isDeclaration = false;
+        for (int i = 0; i < steps.size(); i++) {
+            SqlTemplate sql = steps.get(i).sql();
+            isDeclaration = sql.tokenEquals(0, "DECLARE") || (isDeclaration && !sql.tokenEquals(0, "BEGIN"));
+            boolean isAssignment =
+                    sql.tokenEquals(1, ":") || sql.tokenEquals(1, "=") || sql.isKeyword(0, Set.of("NEW", "OLD"));
+            if (!isDeclaration && !isAssignment && !sql.isKeyword(0, KNOWN_STATEMENTS)) {
+                return "a statement that begins with " + sql.tokens.get(0).text();
+            }
+            if (sql.isKeyword(0, LOOPS) && carriesVariable(i)) {
+                return "a loop that collects a value in a variable";
+            }
+        }
+        return "";
+    }
+
+    /** Whether a variable that a loop's body assigns is read by a later pass, as in {@code n := n + 1}, or after the loop. */
+    private boolean carriesVariable(int loop) {
+        int end = findStep(loop + 1, step -> step.depth() <= steps.get(loop).depth());
+        for (int i = loop + 1; i < end; i++) {
+            SqlTemplate sql = steps.get(i).sql();
+            Set<String> variables = findAssignedVariables(sql);
+            boolean readsItself = variables.contains(nameAt(sql, 0)) && mentions(sql, 1, variables);
+            if (readsItself || findStep(end, step -> mentions(step.sql(), 0, variables)) < steps.size()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean mentions(SqlTemplate sql, int from, Set<String> variables) {
+        return IntStream.range(from, sql.tokens.size())
+                .anyMatch(i -> !nameAt(sql, i).isEmpty() && variables.contains(nameAt(sql, i)) && !sql.isQualified(i));
+    }
+
     /** Returns the places that begin a value, and the later places that read it from a variable. */
     List<Use> follow(Predicate<Use> beginsValue) {
         List<Use> uses = new ArrayList<>();
@@ -107,10 +189,17 @@ final class TriggerBody {
             }
             Set<Use> queries = new LinkedHashSet<>();
             uses.subList(firstUse, uses.size()).forEach(use -> queries.add(use.query()));
+            Set<Use> sources = new LinkedHashSet<>(queries);
+            // After IF EXISTS (…) THEN n := 1, the variable depends on that query.
+            for (Use use : uses) {
+                if (isInCondition(use) && !use.sql().isKeyword(0, LOOPS) && step < findEnd(use)) {
+                    sources.add(use.query());
+                }
+            }
             for (String variable : findAssignedVariables(sql)) {
                 queriesByVariable
                         .computeIfAbsent(variable, name -> new LinkedHashSet<>())
-                        .addAll(queries);
+                        .addAll(sources);
             }
             queriesByVariable.put("found", queries);
         }
@@ -120,7 +209,7 @@ final class TriggerBody {
     private static boolean readsVariable(Use place) {
         SqlTemplate sql = place.sql();
         String name = nameAt(sql, place.token());
-        if (name.isEmpty() || sql.tokenEquals(place.token() - 1, ".") || sql.tokenEquals(place.token() + 1, "(")) {
+        if (name.isEmpty() || sql.tokenEquals(place.token() - 1, ".") || place.isCall()) {
             return false;
         }
         return name.equals("found")
@@ -128,7 +217,7 @@ final class TriggerBody {
     }
 
     private static Set<String> findAssignedVariables(SqlTemplate sql) {
-        if (sql.isKeyword(0, Set.of("FOR", "FOREACH"))) {
+        if (sql.isKeyword(0, LOOPS)) {
             return findNamesInList(sql, 1);
         }
         if (sql.isKeyword(0, Set.of("SELECT", "WITH", "INSERT", "UPDATE", "DELETE"))) {
@@ -138,7 +227,8 @@ final class TriggerBody {
         }
         // An assignment and a declaration begin with their variable.
         boolean isOtherCommand = sql.isKeyword(0, WORDS_BEFORE_CONDITION)
-                || sql.isKeyword(0, Set.of("PERFORM", "RAISE", "RETURN", "NEW", "OLD"));
+                || sql.isKeyword(0, Set.of("NEW", "OLD"))
+                || sql.isKeyword(0, KNOWN_STATEMENTS);
         return isOtherCommand ? Set.of() : Set.of(nameAt(sql, 0));
     }
 
@@ -158,12 +248,43 @@ final class TriggerBody {
         return !isInCondition(use) && !findWrites(use.step(), use.step() + 1).isEmpty();
     }
 
+    /**
+     * Whether a value can leave its statement other than in a column of one table: as an argument of a function that writes,
+     * or through {@code RETURNING} into another change.
+     */
+    boolean passesOn(Use use) {
+        return callsWritingRoutine(use)
+                || new SqlCode(use.sql())
+                                .changes().stream()
+                                        .map(SqlCode.Change::table)
+                                        .distinct()
+                                        .count()
+                        > 1;
+    }
+
+    /** Whether the statement around a place calls a function that writes, at another place. */
+    boolean callsWritingRoutine(Use use) {
+        SqlTemplate sql = use.sql();
+        return IntStream.range(0, sql.tokens.size())
+                .anyMatch(i -> i != use.token()
+                        && writingRoutines.contains(nameAt(sql, i))
+                        && use.at(i).isCall());
+    }
+
+    /** Finds {@code NEW.version := OLD.version + 1}. */
+    boolean buildsOnValueOfRow() {
+        return steps.stream()
+                .map(Step::sql)
+                .filter(sql -> sql.tokenEquals(0, "NEW"))
+                .anyMatch(sql -> IntStream.range(3, sql.tokens.size())
+                        .anyMatch(i -> nameAt(sql, i).equals(nameAt(sql, 2))));
+    }
+
     /** Returns what depends on the condition around a place. After {@code IF … THEN RETURN}, the rest of the body does. */
     Branches findBranches(Use condition) {
         int depth = steps.get(condition.step()).depth();
         int otherwise = findStep(condition.step() + 1, step -> step.depth() <= depth);
-        int end =
-                findStep(otherwise, step -> step.depth() <= depth && step.sql().tokenEquals(0, "END"));
+        int end = findEnd(condition);
         Set<String> ifTrue = findWrites(condition.step() + 1, otherwise);
         Set<String> ifFalse = findWrites(otherwise, end);
         if (leavesEarly(condition.step() + 1, otherwise)) {
@@ -173,6 +294,25 @@ final class TriggerBody {
             ifTrue.addAll(findWrites(end, steps.size()));
         }
         return new Branches(ifTrue, ifFalse);
+    }
+
+    /** Returns the step that ends the {@code IF}, {@code CASE} or loop of a condition. */
+    private int findEnd(Use condition) {
+        int depth = steps.get(condition.step()).depth();
+        return findStep(
+                condition.step() + 1,
+                step -> step.depth() <= depth && step.sql().tokenEquals(0, "END"));
+    }
+
+    /** Whether a step before a place deletes from a table which that place writes, and has none of these uses. */
+    boolean followsDeleteWithout(Use place, List<Use> uses) {
+        List<Catalog.Name> written = new SqlCode(place.sql())
+                .changes().stream().map(SqlCode.Change::table).toList();
+        return IntStream.range(0, place.step())
+                .filter(step -> uses.stream().noneMatch(use -> use.step() == step))
+                .mapToObj(step -> new SqlCode(steps.get(step).sql()).changes())
+                .flatMap(List::stream)
+                .anyMatch(change -> change.event() == TriggerEvent.DELETE && written.contains(change.table()));
     }
 
     private int findStep(int from, Predicate<Step> test) {

@@ -35,6 +35,7 @@ final class TriggerCheck {
 
     void check() throws SQLException {
         refuseSkippedDeleteTriggers();
+        AddingTriggerCheck additions = new AddingTriggerCheck(catalog, effects, syntax, key);
         for (Routine trigger : effects.triggers()) {
             if (trigger.kind() == Routine.Kind.RULE && !actsOnEachRowAlone(trigger)) {
                 throw new RefusedException(
@@ -56,10 +57,12 @@ final class TriggerCheck {
                                 + " record intermediate totals");
             }
             if (syntax.isPostgres && trigger.kind() == Routine.Kind.OTHER_TRIGGER) {
-                AddingTriggerCheck additions = new AddingTriggerCheck(catalog, effects, syntax, key);
                 additions.check(trigger);
                 new OverwritingTriggerCheck(catalog, effects, syntax, additions, trigger).check();
             }
+        }
+        if (syntax.isPostgres) {
+            new TriggerRelayCheck(catalog, effects, syntax, additions).check();
         }
     }
 

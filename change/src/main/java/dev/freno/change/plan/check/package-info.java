@@ -29,6 +29,10 @@
  * key must not change, in another row of the job's table, a column that the job assigns or that a trigger takes from
  * {@code OLD} or {@code NEW}. Nor may the trigger of an update delete such a row.
  *
+ * <p>A PostgreSQL trigger that writes, and that runs once for each statement or reads what the job changes, sees the chunks.
+ * {@code AddingTriggerCheck} and {@code OverwritingTriggerCheck} accept its writes if they add up over the chunks, or if the
+ * last chunk corrects them. {@code TriggerRelayCheck} makes sure that no other statement or trigger observes them meanwhile.
+ *
  * <h2>Rows in an order with ties</h2>
  *
  * <p>Each chunk could break a tie differently, so that {@code row_number() OVER (ORDER BY day)} gives two rows the same

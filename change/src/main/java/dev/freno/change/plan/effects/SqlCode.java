@@ -263,7 +263,7 @@ public final class SqlCode {
      * column aliases, or the whole row as a value, as in {@code to_jsonb(o)}. On PostgreSQL, {@code ctid} and the order
      * of tied rows in a window change with an update of any column.
      */
-    boolean mayReadUnnamedColumns(String table) {
+    public boolean mayReadUnnamedColumns(String table) {
         Set<String> rowNames = new HashSet<>(Set.of(table));
         Set<Integer> declarations = new HashSet<>();
         for (int i = 0; i < sql.tokens.size(); i++) {

@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs jobs that fire PostgreSQL's triggers, in the schema of {@link EffectsContract}. */
 abstract class PostgresTriggerContract extends EffectsContract {
+    private static final String SELECT_TALLY_AND_RELAY =
+            "SELECT t.*, m, (SELECT sum(amount) FROM history) FROM relay LEFT JOIN tally t ON true";
+
     /** Creates the trigger {@code watch}, for example with the timing {@code AFTER DELETE ON orders FOR EACH ROW}. */
     private void createTrigger(String timing, String body) throws SQLException {
         execute(
@@ -380,6 +383,186 @@ abstract class PostgresTriggerContract extends EffectsContract {
         createTallyAndTrigger(firing, body);
 
         assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT * FROM tally");
+    }
+
+    /** Regression: the job ended with 0, and a value of an early chunk had reached a column that no later chunk corrects. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FOR EACH ROW | UPDATE relay SET m = (SELECT count(*) FROM orders); UPDATE tally SET n = greatest(n, (SELECT m FROM relay))
+            FOR EACH ROW | UPDATE relay SET m = (SELECT count(*) FROM orders); INSERT INTO history SELECT m FROM relay
+            FOR EACH ROW | UPDATE relay SET m = (SELECT count(*) FROM orders); INSERT INTO history SELECT m FROM relayed
+            FOR EACH ROW | UPDATE tally SET n = (SELECT count(*) FROM orders); UPDATE tally SET flag = true WHERE n > 50
+            FOR EACH ROW | WITH r AS (UPDATE relay SET m = (SELECT count(*) FROM orders) RETURNING m) UPDATE tally SET n = greatest(n, m) FROM r
+            FOR EACH ROW | DELETE FROM relay; INSERT INTO relay SELECT count(*) FROM orders; UPDATE tally SET flag = true FROM relay WHERE m > 50
+            FOR EACH ROW | UPDATE relay SET m = (SELECT count(*) FROM joined); UPDATE tally SET flag = true FROM relay WHERE m > 50
+            FOR EACH ROW | PERFORM keep_peak((SELECT count(*) FROM orders))
+            FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; PERFORM pass_on(c); END
+            FOR EACH ROW | DECLARE c INT; BEGIN c := recount(); UPDATE tally SET n = greatest(n, c); END
+            FOR EACH STATEMENT | UPDATE relay SET m = (SELECT n FROM tally); UPDATE tally SET n = (SELECT count(*) FROM orders)
+            FOR EACH STATEMENT | UPDATE relay SET m = 1 WHERE (SELECT flag FROM tally); UPDATE tally SET flag = true
+            REFERENCING OLD TABLE gone | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM gone; PERFORM keep_peak(c); END
+            REFERENCING OLD TABLE gone | INSERT INTO history SELECT id FROM gone; UPDATE tally SET flag = true WHERE (SELECT count(*) FROM history) < 50
+            """)
+    void triggerThatPassesOnAValueOfItsChunkNeedsTheFlag(String firing, String body) throws SQLException {
+        createRelay();
+        createTallyAndTrigger(firing, body);
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "--allow-triggers");
+        assertThat(countRows("orders")).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FOR EACH ROW | PERFORM recount()
+            FOR EACH ROW | DECLARE c INT := OLD.id; BEGIN PERFORM recount(); PERFORM pass_on(c); END
+            FOR EACH ROW | UPDATE relay SET m = (SELECT count(*) FROM orders); UPDATE tally SET n = (SELECT sum(m) FROM relay)
+            FOR EACH ROW | UPDATE relay SET m = (SELECT count(*) FROM orders); UPDATE tally SET n = n - 1; DELETE FROM tally WHERE n = 0
+            FOR EACH ROW | UPDATE tally SET n = (SELECT count(*) FROM orders); UPDATE tally SET flag = true WHERE id = 1
+            FOR EACH ROW | UPDATE relay SET m = (SELECT count(*) FROM orders); INSERT INTO history SELECT id FROM tally
+            REFERENCING OLD TABLE gone | PERFORM recount() FROM gone
+            REFERENCING OLD TABLE gone | UPDATE tally SET flag = true; INSERT INTO history SELECT tally.id FROM gone, tally WHERE to_jsonb(gone.*) IS NOT NULL
+            REFERENCING OLD TABLE gone | UPDATE tally SET n = n - (SELECT count(*) FROM gone); UPDATE tally SET n = n + (SELECT sum(id) FROM gone)
+            """)
+    void triggerThatKeepsTheValuesOfItsChunkInPlaceRuns(String firing, String body) throws SQLException {
+        createRelay();
+        createTallyAndTrigger(firing, body);
+
+        assertSameAsPlain("DELETE FROM orders WHERE id > 10", SELECT_TALLY_AND_RELAY);
+    }
+
+    /** Regression: the same happened if a second trigger got the value, or ran once for each chunk. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FOR EACH ROW       | AFTER UPDATE ON tally FOR EACH ROW   | INSERT INTO history VALUES (NEW.n)
+            FOR EACH ROW       | AFTER UPDATE ON tally FOR EACH ROW WHEN (OLD.* IS DISTINCT FROM NEW.*) | INSERT INTO history VALUES (NEW.id)
+            FOR EACH ROW       | BEFORE UPDATE ON tally FOR EACH ROW  | IF NEW.n > 50 THEN NEW.flag := true; END IF
+            FOR EACH ROW       | AFTER DELETE ON orders FOR EACH ROW  | INSERT INTO history SELECT n FROM tally
+            FOR EACH STATEMENT | AFTER UPDATE ON tally FOR EACH ROW   | INSERT INTO history VALUES (NEW.id)
+            FOR EACH STATEMENT | AFTER UPDATE ON tally REFERENCING OLD TABLE was NEW TABLE became | UPDATE relay SET m = m + (SELECT sum(n) FROM became)
+            FOR EACH STATEMENT | BEFORE UPDATE ON tally FOR EACH ROW  | NEW.id := OLD.id + 1
+            """)
+    void recountThatAnotherTriggerObservesNeedsTheFlag(String firing, String timing, String body) throws SQLException {
+        createRecountAndSecondTrigger(firing, timing, body);
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "witness", "--allow-triggers");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FOR EACH ROW       | AFTER UPDATE ON tally FOR EACH ROW         | INSERT INTO history VALUES (NEW.id)
+            FOR EACH ROW       | AFTER UPDATE ON tally FOR EACH ROW WHEN (OLD.id <> NEW.id) | INSERT INTO history VALUES (NEW.id)
+            FOR EACH ROW       | BEFORE UPDATE ON tally FOR EACH ROW        | NEW.id := OLD.id + 1
+            FOR EACH STATEMENT | AFTER UPDATE ON tally REFERENCING OLD TABLE was NEW TABLE became | UPDATE relay SET m = m + (SELECT sum(n) FROM became) - (SELECT sum(n) FROM was)
+            FOR EACH STATEMENT | AFTER UPDATE OF flag ON tally FOR EACH ROW | INSERT INTO history VALUES (NEW.n)
+            FOR EACH STATEMENT | BEFORE UPDATE ON tally FOR EACH ROW        | IF NEW IS DISTINCT FROM OLD THEN NEW.flag := true; END IF
+            FOR EACH STATEMENT | AFTER UPDATE ON tally FOR EACH ROW         | PERFORM pg_notify(TG_NAME, NEW.n::text)
+            FOR EACH STATEMENT | AFTER DELETE ON orders FOR EACH ROW        | INSERT INTO history VALUES (OLD.id)
+            """)
+    void recountBesideATriggerThatCannotObserveItRuns(String firing, String timing, String body) throws SQLException {
+        createRecountAndSecondTrigger(firing, timing, body);
+
+        assertSameAsPlain("DELETE FROM orders WHERE id > 10", SELECT_TALLY_AND_RELAY);
+    }
+
+    @Test
+    void triggerThatOnlyUpdatesItsOwnRowRunsBesideAnAuditTrigger() throws SQLException {
+        createRelay();
+        createTrigger(
+                "AFTER UPDATE OF total ON orders FOR EACH ROW", "UPDATE orders SET note = total WHERE id = NEW.id");
+        createSecondTrigger(
+                "AFTER UPDATE ON orders FOR EACH ROW", "INSERT INTO history VALUES (length(to_jsonb(NEW)::text))");
+
+        assertSameAsPlain("UPDATE orders SET total = 0 WHERE id > 10", "SELECT count(*), sum(amount) FROM history");
+    }
+
+    /** Regression: a statement trigger saw the intermediate values of an ordinary counter. */
+    @Test
+    void statementTriggerThatTestsTheCounterOfARowTriggerNeedsTheFlag() throws SQLException {
+        createRelay();
+        createTallyAndTrigger("", "UPDATE tally SET flag = true WHERE (SELECT m FROM relay) < 50");
+        createSecondTrigger("AFTER DELETE ON orders FOR EACH ROW", "UPDATE relay SET m = m + 1");
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "witness", "--allow-triggers");
+    }
+
+    /** Regression: freno accepted each body in which it did not recognise a dependence on the chunks. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            REFERENCING OLD TABLE gone | DECLARE a INT[]; BEGIN SELECT array_agg(id) INTO a FROM gone; UPDATE tally SET n = cardinality(a); END
+            REFERENCING OLD TABLE gone | DECLARE a INT[]; BEGIN a := ARRAY(SELECT id FROM gone); PERFORM keep_peak(cardinality(a)); END
+            REFERENCING OLD TABLE gone | DECLARE c INT := 0; r RECORD; BEGIN FOR r IN SELECT id FROM gone LOOP c := c + 1; END LOOP; UPDATE tally SET n = c; END
+            REFERENCING OLD TABLE gone | DECLARE c INT; BEGIN INSERT INTO history SELECT id FROM gone; GET DIAGNOSTICS c = ROW_COUNT; UPDATE tally SET n = c; END
+            REFERENCING OLD TABLE gone | DELETE FROM history; INSERT INTO history SELECT id FROM gone
+            REFERENCING OLD TABLE gone | UPDATE tally SET n = g.id FROM (SELECT id FROM gone ORDER BY id LIMIT 1) g
+            REFERENCING OLD TABLE gone | UPDATE tally SET flag = EXISTS (SELECT FROM gone WHERE id = 11)
+            REFERENCING OLD TABLE gone | DELETE FROM tally WHERE 11 NOT IN (SELECT id FROM gone)
+            REFERENCING OLD TABLE gone | IF NOT EXISTS (SELECT FROM gone WHERE id = 11) THEN DELETE FROM tally; END IF
+            REFERENCING OLD TABLE gone | IF (SELECT count(*) FROM gone WHERE id = 11) = 0 THEN DELETE FROM tally; END IF
+            FOR EACH STATEMENT | EXECUTE 'UPDATE tally SET n = n + 1'
+            FOR EACH ROW | PERFORM set_config('a.b', (SELECT count(*) FROM orders)::text, true); UPDATE tally SET n = greatest(n, current_setting('a.b')::int)
+            FOR EACH ROW | DECLARE c INT := 0; BEGIN IF EXISTS (SELECT FROM orders WHERE id > 10) THEN c := 99; END IF; UPDATE tally SET n = greatest(n, c); END
+            """)
+    void triggerOfAnUnknownShapeNeedsTheFlag(String firing, String body) throws SQLException {
+        triggerThatPassesOnAValueOfItsChunkNeedsTheFlag(firing, body);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            REFERENCING OLD TABLE gone | DECLARE a INT[]; BEGIN SELECT array_agg(id) INTO a FROM gone; IF a IS NULL THEN RETURN NULL; END IF; UPDATE tally SET flag = true WHERE id + 10 = ANY (a); END
+            REFERENCING OLD TABLE gone | DECLARE c INT; r RECORD; BEGIN FOR r IN SELECT DISTINCT id % 2 AS k FROM gone LOOP SELECT count(*) INTO c FROM orders; UPDATE tally SET n = c WHERE id = r.k; END LOOP; END
+            REFERENCING OLD TABLE gone | IF NOT EXISTS (SELECT FROM gone LIMIT 1) THEN RETURN NULL; END IF; UPDATE tally SET flag = true
+            REFERENCING OLD TABLE gone | DELETE FROM history WHERE amount IN (SELECT id FROM gone); INSERT INTO history SELECT id FROM gone
+            REFERENCING OLD TABLE gone | DELETE FROM tally USING gone WHERE tally.id + 10 = gone.id
+            FOR EACH STATEMENT | EXECUTE 'NOTIFY changes'; UPDATE tally SET flag = true
+            FOR EACH ROW | DECLARE c INT; BEGIN SELECT sum(id) INTO c FROM orders; IF c IS NULL THEN c := 0; END IF; UPDATE tally SET n = c; EXCEPTION WHEN OTHERS THEN NULL; END
+            FOR EACH ROW | DECLARE k INT; BEGIN IF TG_OP = 'DELETE' THEN k := 1; ELSE k = 2; END IF; UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE id = k; END
+            """)
+    void triggerOfAKnownShapeRuns(String firing, String body) throws SQLException {
+        triggerThatKeepsTheValuesOfItsChunkInPlaceRuns(firing, body);
+    }
+
+    /** Regression: the trigger stored the count from before the last chunk. */
+    @Test
+    void triggerBeforeTheStatementMustNotReadWhatTheJobChanges() throws SQLException {
+        createRelay();
+        createTallyAndTrigger("", "NULL");
+        createSecondTrigger("BEFORE DELETE ON orders", "UPDATE tally SET n = (SELECT count(*) FROM orders)");
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger witness", "--allow-triggers");
+
+        execute("DROP FUNCTION witness CASCADE");
+        createSecondTrigger("BEFORE DELETE ON orders", "UPDATE tally SET flag = true");
+        assertSameAsPlain("DELETE FROM orders WHERE id > 10", SELECT_TALLY_AND_RELAY);
+    }
+
+    private void createRecountAndSecondTrigger(String firing, String timing, String body) throws SQLException {
+        createRelay();
+        createTallyAndTrigger(firing, "UPDATE tally SET n = (SELECT count(*) FROM orders)");
+        createSecondTrigger(timing, body);
+    }
+
+    private void createSecondTrigger(String timing, String body) throws SQLException {
+        execute(
+                "CREATE FUNCTION witness() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN " + body
+                        + "; RETURN NEW; END $$",
+                "CREATE TRIGGER witness " + timing + " EXECUTE FUNCTION witness()");
+    }
+
+    private void createRelay() throws SQLException {
+        String function =
+                "CREATE FUNCTION %s RETURNS INT LANGUAGE plpgsql AS $$ DECLARE r INT; BEGIN %s; RETURN r; END $$";
+        execute(
+                "CREATE TABLE relay AS SELECT 0 AS m",
+                "CREATE TABLE history (amount INT)",
+                "CREATE VIEW relayed AS SELECT m FROM relay LEFT JOIN history ON false",
+                "CREATE VIEW joined AS SELECT id FROM orders LEFT JOIN history ON false",
+                function.formatted("keep_peak(v BIGINT)", "UPDATE tally SET n = greatest(n, v)"),
+                function.formatted("pass_on(v BIGINT)", "PERFORM keep_peak(v)"),
+                function.formatted("recount()", "SELECT count(*) INTO r FROM orders; UPDATE relay SET m = r"));
     }
 
     /** Regression: freno took the removal of a JSON key for a subtraction, and the keys of one row for several rows. */

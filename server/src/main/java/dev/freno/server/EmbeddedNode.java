@@ -118,9 +118,9 @@ public final class EmbeddedNode implements AutoCloseable {
         throttler.running().start(stores);
     }
 
-    /** Lets a store keep its connections, but probe as rarely as on a node that is not the leader. */
-    public void probeRarely(StoreKey store) {
-        throttler.running().probeAsFollower(store);
+    /** Ends the probes of a store that gets no checks, but keeps its connections open. */
+    public void suspend(StoreKey store) {
+        throttler.running().suspend(store);
     }
 
     /** Returns the in-process API for checks, which gives the same answers as the HTTP API. */

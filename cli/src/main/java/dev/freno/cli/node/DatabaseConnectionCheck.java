@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * {@code freno config check --connect}: tests the login to all database servers with a temporary in-process node.
  *
  * <p>If all stores logged in at once on a busy machine, their probes would time out, and healthy servers would be reported as
- * failing. So further stores start only while this process has spare CPU, and a store with a result is probed only rarely.
+ * failing. So further stores start only while this process has spare CPU, and a store with a result is no longer probed.
  * That store keeps its connections, so that the check notices if the stores together exceed a server's connection limit.
  */
 final class DatabaseConnectionCheck {

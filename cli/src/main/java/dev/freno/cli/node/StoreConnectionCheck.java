@@ -83,7 +83,7 @@ final class StoreConnectionCheck {
         if ((isComplete && nowNanos >= settledAtNanos) || pollsWithoutProgress >= timeout.dividedBy(POLL_INTERVAL)) {
             result = report;
             findings = node.findings(config.spec().key());
-            node.probeRarely(config.spec().key());
+            node.suspend(config.spec().key());
         }
     }
 

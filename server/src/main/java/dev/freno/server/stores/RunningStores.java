@@ -146,9 +146,9 @@ public final class RunningStores implements AutoCloseable {
         timers.tickSoon();
     }
 
-    /** Gives one store the long probe interval of a follower node, until the node's leadership changes. */
-    public void probeAsFollower(StoreKey store) {
-        Objects.requireNonNull(serving.get(store)).store().leadershipChanged(false);
+    /** Ends the probes of a store that gets no checks, but keeps its connections open. */
+    public void suspend(StoreKey store) {
+        Objects.requireNonNull(serving.get(store)).store().schedule().suspend();
     }
 
     /** Rebuilds a store, as a reload does, when its first replica appears or its last one is skipped or forgotten. */

@@ -48,6 +48,7 @@ public final class StoreSchedule {
 
     private boolean isLeader;
     private volatile boolean isRoundRequested;
+    private volatile boolean isSuspended;
 
     /** Until when the store would stay awake after its last check, if the node had enough CPU. */
     private volatile long usuallyAwakeUntilNanos = Long.MIN_VALUE;
@@ -201,9 +202,18 @@ public final class StoreSchedule {
                 && (budget.requiresDormancy() || IdleStoreSettings.hasDormantInterval(config));
     }
 
+    /** Makes a store that gets no checks dormant, without further rounds. Its connections stay open. Thread-safe. */
+    public void suspend() {
+        isSuspended = true;
+    }
+
     /** Makes the store dormant if no client has checked it for long enough. */
     public void runTimer(Moment now) {
         demand.runTimer(now.nanos());
+        if (isSuspended) {
+            var _ = tracker.becomeDormant(now);
+            return;
+        }
         if (rounds.runningRound() != null && !rounds.isDormant()) {
             demand.assumeCheckAt(now.nanos()); // the client of a waiting check cannot send the next one yet
         }
@@ -243,7 +253,7 @@ public final class StoreSchedule {
 
     /** Returns whether a dormant store has paused for long enough. Thread-safe. */
     public boolean isRoundDue(long nowNanos) {
-        LastRound last = rounds.isPaused() ? rounds.lastRound() : null;
+        LastRound last = rounds.isPaused() && !isSuspended ? rounds.lastRound() : null;
         long pauseNanos = IdleStoreSettings.hasDormantInterval(config)
                 ? config.probe().minRoundPause().toNanos()
                 : MIN_PAUSE_NANOS;
@@ -257,7 +267,7 @@ public final class StoreSchedule {
 
     /** Returns whether a requested round can start now. Thread-safe. */
     boolean isRoundRequested() {
-        return isRoundRequested && rounds.isPaused();
+        return isRoundRequested && rounds.isPaused() && !isSuspended;
     }
 
     /** Thread-safe. */

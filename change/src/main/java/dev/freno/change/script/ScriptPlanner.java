@@ -255,10 +255,12 @@ final class ScriptPlanner {
     }
 
     /**
-     * Whether the command's only job relies on its conditions and its values having the same time within a chunk. A later
-     * statement with {@code {chunk}} can test the stored time. And in {@code SET expires = now() WHERE expires > now()},
-     * that time shows which rows are done if there is no checkpoint. Such a job would skip the rows that expire while it
-     * runs, so it is refused, unless another term, such as {@code revoked IS NULL}, can show which rows are done.
+     * Whether the command's only job relies on its conditions and its values having the same time within a chunk, because a
+     * later statement with {@code {chunk}} tests the stored time.
+     *
+     * <p>Without a checkpoint, {@code SET expires = now() WHERE expires > now()} would need that time, too, to show which
+     * rows are done, unless another term such as {@code revoked IS NULL} does. With the time of each chunk, a job skips the
+     * rows that expire while it runs, so such a job is refused.
      */
     private boolean needsTimeOfChunk(ParsedJob task, @Nullable ChangePlan plan, List<SqlTemplate> changes)
             throws SQLException {
@@ -287,10 +289,9 @@ final class ScriptPlanner {
         }
         String obstacle = JobsTable.findAccessProblem(
                 connection(), Dialect.of(connection()), plan.key().table());
-        if (obstacle.isEmpty() || !canRowsExpire) {
-            return !obstacle.isEmpty();
-        }
-        if (readsClockInEachTerm(task.changes().get(0).of(safety.guardCondition()))) {
+        if (!obstacle.isEmpty()
+                && canRowsExpire
+                && readsClockInEachTerm(task.changes().get(0).of(safety.guardCondition()))) {
             throw new RefusedException(
                     Reason.NEEDS_CHECKPOINT,
                     "this job needs a checkpoint, so that it also changes the rows whose time passes while it runs. But "

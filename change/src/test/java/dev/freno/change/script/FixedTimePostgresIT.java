@@ -180,23 +180,16 @@ class FixedTimePostgresIT extends FixedTimeContract {
                 "revoked = now() WHERE revoked IS NULL AND expires > now()",
                 "revoked = now() WHERE revoked IS NULL AND seen <= now()",
                 "revoked = now(), n = n + 1 WHERE revoked IS NULL AND (n > 5 OR now() >= seen)",
+                "revoked = now(), expires = now() WHERE revoked IS NULL AND expires > now()",
+                "n = 1, expires = now() WHERE n = 0 AND expires <= now()",
                 "expires = now() + interval '1 day' WHERE expires <= now()"
             })
-    void updateThatCannotSkipARowNeedsNoCheckpoint(String update) throws SQLException {
+    void updateThatCannotSkipARowKeepsOneTimeWithoutACheckpoint(String update) throws SQLException {
         createPassesWithoutJobsTable();
 
-        assertThat(planAsClerk("UPDATE passes SET " + update).jobs()).hasSize(1);
-    }
-
-    /** Another column shows which rows are done, so the condition needs no time of the chunk. */
-    @Test
-    void updateThatAlsoMarksItsRowsKeepsOneTimeWithoutACheckpoint() throws SQLException {
-        createPassesWithoutJobsTable();
-
-        assertThat(planAsClerk("UPDATE passes SET revoked = now(), expires = now()"
-                                + " WHERE revoked IS NULL AND expires > now()")
-                        .jobs())
-                .allMatch(Script.Job::needsFixedTime);
+        assertThat(planAsClerk("UPDATE passes SET " + update).jobs())
+                .singleElement()
+                .matches(Script.Job::needsFixedTime);
     }
 
     /** The trigger makes a second update of a row visible, so no update of this table is idempotent. */

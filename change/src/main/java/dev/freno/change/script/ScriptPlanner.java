@@ -279,10 +279,11 @@ final class ScriptPlanner {
         boolean canRowsExpire = stored.canRowsExpire(connection(), task.changes());
         if (hasSeveralStatements && canRowsExpire) {
             throw new RefusedException(
-                    Reason.READS_OWN_WRITES,
+                    Reason.UNKNOWN_EFFECTS,
                     "a statement tests the time that an earlier one stores, so the conditions need the time of each"
-                            + " chunk, and would skip the rows whose time passes while the job runs. Write one fixed time in"
-                            + " place of each now(), also in the new values");
+                            + " chunk. A condition such as expires > now() would then skip the rows that expire while the job"
+                            + " runs. Write one fixed time in place of now() wherever your statements compare or assign that"
+                            + " condition's column, and keep now() for all other columns");
         }
         if (hasSeveralStatements) {
             return true;
@@ -510,14 +511,9 @@ final class ScriptPlanner {
         ChangeTask.Statements task =
                 keepsText ? input : new ChangeTask.Statements(input.table(), toSqlStrings(executed));
         checkTextAsWritten(first, end);
+        ChangePlan plan;
         try {
-            ChangePlan plan = planParsedJob(ParsedJob.ofStatementsWithChunk(task, executed));
-            SqlTemplate last = changes.get(0).of(plain.get(end - 1));
-            hashes.advanceTo(script, statements.size());
-            String identity = selectIdentity(
-                    isAsGiven ? "" : hashes.asTyped() + " " + input.table(),
-                    hashes.normalized() + " " + NormalizedSql.ofTable(last.syntax, String.valueOf(input.table())));
-            addJob(plan.job(), plan, identity, changes, warnings(plan, last));
+            plan = planParsedJob(ParsedJob.ofStatementsWithChunk(task, executed));
         } catch (RefusedException refused) {
             if (refused instanceof UncopiedChildRowsException children && hasSettingOrChangeBefore(first)) {
                 throw children.afterOtherStatements();
@@ -531,6 +527,12 @@ final class ScriptPlanner {
             throw new RefusedException(
                     Reason.MALFORMED_INPUT, SqlFailure.of(refused).message(), plain);
         }
+        SqlTemplate last = changes.get(0).of(plain.get(end - 1));
+        hashes.advanceTo(script, statements.size());
+        String identity = selectIdentity(
+                isAsGiven ? "" : hashes.asTyped() + " " + input.table(),
+                hashes.normalized() + " " + NormalizedSql.ofTable(last.syntax, String.valueOf(input.table())));
+        addJob(plan.job(), plan, identity, changes, warnings(plan, last));
         for (int i = end; i < statements.size(); i++) {
             planOtherStatement(i);
         }

@@ -336,7 +336,7 @@ abstract class FixedTimeContract {
         String script = "UPDATE orders SET seen = %1$s WHERE created %2$s %1$s AND {chunk};"
                 + " UPDATE orders SET note = 'x' WHERE seen = %1$s AND {chunk}";
 
-        assertRefused(script.formatted(NOW, ">"), "time of each chunk", "fixed time");
+        assertRefused(script.formatted(NOW, ">"), "time of each chunk", "fixed time", "keep now()");
         new Command(script.formatted(NOW, "<"), ResumeMode.RESTART).finish();
         assertThat(countRows("orders WHERE note = 'x'")).isEqualTo(10);
     }

@@ -406,7 +406,7 @@ abstract class ResumeContract extends ConcurrentWritesFixture {
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> runToEnd(createCommand(RESUME, INCREMENT)))
-                .withMessageContainingAll("another type or collation", "--restart")
+                .withMessageContainingAll("seems to have another type or collation", "finish the job with", "--restart")
                 .withMessageNotContaining("is above");
         assertThat(assertAsks(AUTOMATIC, INCREMENT.replace("10", "11"))).hasMessageNotContaining("is above");
     }

@@ -210,7 +210,8 @@ final class ResumeCheck {
             return "the key of " + table + " is no longer " + checkpoint.keyColumns();
         }
         if (hasKeyOfOtherType()) {
-            return "the key of " + table + " has another type or collation now";
+            return "the key of " + table + (checkpoint.keyOrder().isEmpty() ? " seems to have" : " has")
+                    + " another type or collation now";
         }
         return lacksKeyList() ? "it has no key list, which its statement needs" : "";
     }

@@ -75,9 +75,15 @@ record ResumeMessages(Connection connection, ChangePlan plan, SavedCheckpoint sa
             throws SQLException {
         String rest = mayUseLastKey ? describeRemainingRows() : "";
         String formerKey = mayUseLastKey ? "" : quoteLastKey();
+        // Without a saved key order, a text key that has gained a shorter number looks like a migrated key.
+        boolean mayBeUnchanged = !mayUseLastKey && saved.checkpoint().keyOrder().isEmpty();
         return new JobStoppedException("the job that was stopped on " + saved.savedAt() + " cannot resume: " + problem
                 + (formerKey.isEmpty() ? "" : ". The job had followed the former order up to (" + formerKey + ")")
-                + ". Nothing was changed now. To start at the first row, "
+                + ". Nothing was changed now. "
+                + (mayBeUnchanged
+                        ? "If no migration has changed the key, finish the job with the earlier release of freno. "
+                        : "")
+                + "To start at the first row, "
                 + (options.isCommand() ? "add --restart" : "give the job another name")
                 + (plan.repeatSafety().mayAccumulate()
                         ? ". First undo this job's remaining changes, or the new job makes them a second time"

@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import csv
 import getopt
+import os
 import re
 import subprocess
 import sys
@@ -77,18 +78,18 @@ def read_rows(lines: Iterable[str], separator: str) -> Iterator[Row]:
 def read_statements(command: list[str]) -> str:
     """Returns the command's arguments, and the text of each file that the mysql client is to read with source."""
     arguments = " ".join(command)
-    paths = [Path(name).expanduser() for name in SOURCED_FILE.findall(arguments)]
+    paths = [Path(os.path.expanduser(name)) for name in SOURCED_FILE.findall(arguments)]
     return " ".join([arguments, *(path.read_text(errors="replace") for path in paths if path.is_file())])
 
 
 def refuse_carriage_returns(rows: Iterable[Row]) -> Iterator[Row]:
     """A statement that this script cannot see may expect the input's line ends, which the chunks do not keep."""
     for row in rows:
-        if row.first_line == 1 and row.text.endswith(("\r", "\r\n")):
+        if row.text.endswith(("\r", "\r\n")):
             raise row.refuse(
                 "the row ends with a carriage return, but COMMAND shows no statement, whose line end this script"
-                " could check. Give the statement as an argument, or make sure that it has LINES TERMINATED BY '\\n'"
-                " and convert the input with dos2unix"
+                " could check. Give the statement as an argument. Or convert the input with dos2unix, after you have"
+                " made sure that no LOAD DATA has LINES TERMINATED BY '\\r\\n'"
             )
         yield row
 

@@ -247,7 +247,7 @@ class DocumentedImportsIT {
     /** Regression: the same happened if a script of the user had the statement. */
     @Test
     void csvScriptRemovesCarriageReturnsOnlyForAStatementThatItCanCheck() throws IOException {
-        Files.writeString(directory.resolve("orders.csv"), "1,a\r\n2,b\r\n");
+        Files.writeString(directory.resolve("orders.csv"), "1,a\n2,b\r\n");
 
         assertThat(runScript(
                         expectingFailure("python3 load_csv.py import main1 cat <orders.csv", "error: .* no statement"),

@@ -1,6 +1,7 @@
 package dev.freno.change.plan.check;
 
 import dev.freno.change.plan.effects.SqlCode;
+import dev.freno.change.syntax.ClockReading;
 import dev.freno.change.syntax.SqlTemplate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -83,6 +84,12 @@ record EmbeddedAssignment(SqlTemplate statement, int column, int end) {
                         && !value().sql().toString().matches("(?is).*(json|\\{).*");
             default -> false;
         };
+    }
+
+    boolean storesOnlyTheTime() {
+        return ClockReading.findIn(statement).stream()
+                .anyMatch(reading ->
+                        reading.span().start() == column + 2 && reading.span().end() == end);
     }
 
     boolean readsOldValue() {

@@ -137,7 +137,9 @@ final class OverwritingTriggerCheck {
         SqlCode source = SqlCode.ofSource(syntax, routine.source());
         return source != null
                 && source.sql().containsKeyword(Set.of("EXECUTE"))
-                && source.sql().tokens.stream()
+                && source.sql().splitStatements().stream()
+                        .filter(statement -> !statement.containsKeyword(Set.of("RAISE")))
+                        .flatMap(statement -> statement.tokens.stream())
                         .anyMatch(token -> token.isLiteral()
                                 && WRITING_SQL.matcher(token.text()).find());
     }

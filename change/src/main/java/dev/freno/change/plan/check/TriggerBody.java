@@ -7,6 +7,7 @@ import dev.freno.change.catalog.Catalog.TriggerEvent;
 import dev.freno.change.plan.effects.SqlCode;
 import dev.freno.change.syntax.SqlTemplate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -24,6 +25,9 @@ final class TriggerBody {
     private static final Set<String> LOOPS = Set.of("FOR", "FOREACH");
     private static final Set<String> WORDS_BEFORE_CONDITION =
             Set.of("IF", "ELSIF", "ELSEIF", "CASE", "WHEN", "WHILE", "FOR", "FOREACH");
+
+    /** Enough to recognise {@code <<label>>} or {@code GET DIAGNOSTICS n} in a refusal. */
+    private static final int QUOTED_TOKENS = 5;
 
     /** The statements whose results {@link #follow} can trace, besides declarations and assignments. */
     private static final Set<String> KNOWN_STATEMENTS = Set.of(
@@ -45,6 +49,8 @@ final class TriggerBody {
             "NULL",
             "NOTIFY",
             "LOCK",
+            "ASSERT",
+            "ANALYZE",
             "SELECT",
             "PERFORM",
             "WITH",
@@ -62,6 +68,15 @@ final class TriggerBody {
     private record Step(SqlTemplate sql, int depth) {
         boolean isCondition() {
             return sql.isKeyword(0, WORDS_BEFORE_CONDITION);
+        }
+
+        boolean assignsColumnOfRow() {
+            return sql.tokenEquals(0, "NEW");
+        }
+
+        boolean readsAssignedColumn() {
+            return IntStream.range(3, sql.tokens.size())
+                    .anyMatch(i -> nameAt(sql, i).equals(nameAt(sql, 2)));
         }
     }
 
@@ -143,7 +158,9 @@ final class TriggerBody {
             boolean isAssignment =
                     sql.tokenEquals(1, ":") || sql.tokenEquals(1, "=") || sql.isKeyword(0, Set.of("NEW", "OLD"));
             if (!isDeclaration && !isAssignment && !sql.isKeyword(0, KNOWN_STATEMENTS)) {
-                return "a statement that begins with " + sql.tokens.get(0).text();
+                return "a statement that begins with '"
+                        + sql.textOfTokenRange(0, Math.min(QUOTED_TOKENS, sql.tokens.size()))
+                                .strip() + "'";
             }
             if (sql.isKeyword(0, LOOPS) && carriesVariable(i)) {
                 return "a loop that collects a value in a variable";
@@ -273,11 +290,17 @@ final class TriggerBody {
 
     /** Finds {@code NEW.version := OLD.version + 1}. */
     boolean buildsOnValueOfRow() {
+        return steps.stream().anyMatch(step -> step.assignsColumnOfRow() && step.readsAssignedColumn());
+    }
+
+    /** Whether the body uses these columns only as {@code NEW.total := NEW.subtotal + NEW.tax} does, which the last update corrects. */
+    boolean onlyDerivesColumnsFrom(Set<String> columns) {
         return steps.stream()
-                .map(Step::sql)
-                .filter(sql -> sql.tokenEquals(0, "NEW"))
-                .anyMatch(sql -> IntStream.range(3, sql.tokens.size())
-                        .anyMatch(i -> nameAt(sql, i).equals(nameAt(sql, 2))));
+                .filter(step -> !Collections.disjoint(new SqlCode(step.sql()).words(), columns))
+                .allMatch(step -> step.depth() == 0
+                        && step.assignsColumnOfRow()
+                        && !step.readsAssignedColumn()
+                        && !step.sql().containsKeyword(Set.of("OLD")));
     }
 
     /** Returns what depends on the condition around a place. After {@code IF … THEN RETURN}, the rest of the body does. */

@@ -48,7 +48,23 @@ final class TriggerRelayCheck {
         }
 
         Set<String> assignedColumns() {
-            return assignments().stream()
+            return findColumns(assignments().stream());
+        }
+
+        /** Leaves out a column such as {@code updated_at = now()}, whose value is no result of a chunk. */
+        Set<String> computedColumns() {
+            return findColumns(assignments().stream().filter(assignment -> !assignment.storesOnlyTheTime()));
+        }
+
+        /** Finds {@code SET n = c WHERE n <> c}, which updates its row the more often, the more chunks there are. */
+        boolean skipsUnchangedRows() {
+            SqlTemplate sql = code.sql();
+            return IntStream.range(sql.findKeyword(0, "WHERE"), sql.tokens.size())
+                    .anyMatch(i -> computedColumns().contains(nameAt(sql, i)));
+        }
+
+        private Set<String> findColumns(Stream<EmbeddedAssignment> assignments) {
+            return assignments
                     .map(assignment -> nameAt(code.sql(), assignment.column()))
                     .collect(Collectors.toSet());
         }
@@ -91,16 +107,19 @@ final class TriggerRelayCheck {
         for (Statement writer : statements) {
             for (Change change : writer.code().changes()) {
                 boolean isIntermediate = writer.storesIntermediateValues(change);
+                List<Routine> fired = isIntermediate ? findFiredTriggers(writer, change) : List.of();
                 for (Statement reader : statements) {
                     // In the plain statement, a statement trigger sees no counter of a row trigger halfway.
                     boolean mayObserve =
                             isIntermediate || reader.trigger().firing().isPerStatement();
-                    if (mayObserve && !reader.equals(writer) && observes(reader, writer, change)) {
+                    if (mayObserve && !reader.equals(writer) && observes(reader, writer, change, fired)) {
                         throw refusal(writer, change, reader.trigger());
                     }
                 }
-                if (isIntermediate) {
-                    refuseFiredObservers(writer, change);
+                for (Routine trigger : fired) {
+                    if (keepsTrace(trigger, writer, change)) {
+                        throw refusal(writer, change, trigger);
+                    }
                 }
             }
         }
@@ -139,14 +158,16 @@ final class TriggerRelayCheck {
         return statements;
     }
 
-    private static boolean observes(Statement reader, Statement writer, Change change) {
+    private static boolean observes(Statement reader, Statement writer, Change change, List<Routine> fired) {
         String table = change.table().name();
         if (!reader.code().words().contains(table)) {
             return false;
         }
         boolean runsLater = reader.body().equals(writer.body())
                 ? reader.position() > writer.position()
-                : !writer.storesIntermediateValues(change);
+                : !writer.storesIntermediateValues(change)
+                        || (fired.contains(reader.trigger())
+                                && !reader.trigger().firing().isBefore());
         SqlTemplate sql = runsLater ? withoutRecounts(reader) : reader.code().sql();
         Set<String> columns = writer.assignedColumns();
         if (queries(sql, table)) {
@@ -205,64 +226,90 @@ final class TriggerRelayCheck {
     }
 
     /** An intermediate row only matters if it is replaced later. A row that stays inserted or deleted fires its triggers once. */
-    private void refuseFiredObservers(Statement writer, Change change) throws SQLException {
+    private List<Routine> findFiredTriggers(Statement writer, Change change) throws SQLException {
+        List<Routine> fired = new ArrayList<>();
         if (change.event() != TriggerEvent.UPDATE && !writer.rebuilds(change)) {
-            return;
+            return fired;
         }
         Set<String> columns = writer.assignedColumns();
         for (TableId table : ExpressionEffects.findTables(
                 catalog, Set.of(change.table()), writer.body(), writer.trigger().schema())) {
-            for (Routine fired : catalog.triggers(table.name(), change.event())) {
-                if (effects.triggers().contains(fired)
-                        && (columns.isEmpty() || fired.firing().isFiredByUpdateOf(columns))
-                        && keepsTrace(fired, writer)) {
-                    throw refusal(writer, change, fired);
-                }
-            }
+            catalog.triggers(table.name(), change.event()).stream()
+                    .filter(effects.triggers()::contains)
+                    .filter(trigger -> columns.isEmpty() || trigger.firing().isFiredByUpdateOf(columns))
+                    .forEach(fired::add);
         }
+        return fired;
     }
 
     /** A row trigger updates as often as with the plain statement, so a fired trigger must use the value to differ. */
-    private boolean keepsTrace(Routine fired, Statement writer) throws SQLException {
+    private boolean keepsTrace(Routine fired, Statement writer, Change change) throws SQLException {
         ExpressionEffects code = ExpressionEffects.ofRoutine(catalog, syntax, fired);
         SqlCode body = SqlCode.ofBody(syntax, fired.source());
         if (body == null || code.runsUnreadableCode()) {
             return true;
         }
-        Set<String> columns = writer.assignedColumns();
-        boolean firesMoreOften = writer.trigger().firing().isPerStatement() || columns.isEmpty();
-        boolean usesValue = !Collections.disjoint(body.words(), columns)
-                || !Collections.disjoint(Names.findWords(fired.firing().condition()), columns);
-        if (code.writingRoutines().equals(List.of(fired)) && addsOnlyDifferences(fired, body)) {
+        Set<String> columns = writer.computedColumns();
+        boolean firesMoreOften = writer.trigger().firing().isPerStatement()
+                || writer.assignments().isEmpty()
+                || writer.skipsUnchangedRows();
+        boolean testsValue =
+                !Collections.disjoint(Names.findWords(fired.firing().condition()), columns);
+        boolean usesWholeRow = TriggerRow.findColumnsUsed(body.sql()) == null
+                || TriggerRow.findColumnsUsed(body.sql().of(fired.firing().condition())) == null;
+        if (code.writingRoutines().equals(List.of(fired))
+                && (addsOnlyDifferences(fired, body)
+                        || onlyRecounts(fired, body, change.table().name()))) {
             return false;
         }
         if (!code.writingRoutines().isEmpty()) {
             return firesMoreOften
-                    || usesValue
-                    || TriggerRow.findColumnsUsed(body.sql()) == null
-                    || TriggerRow.findColumnsUsed(body.sql().of(fired.firing().condition())) == null
+                    || testsValue
+                    || usesWholeRow
+                    || !Collections.disjoint(body.words(), columns)
                     || !fired.firing().transitionTables().isEmpty();
         }
+        TriggerBody steps = new TriggerBody(body, Set.of());
         return fired.kind() == Routine.Kind.BEFORE_ROW_TRIGGER
                 && !Set.of().equals(body.assignedColumnsOfRow())
-                && (usesValue || (firesMoreOften && new TriggerBody(body, Set.of()).buildsOnValueOfRow()));
+                && (testsValue
+                        || !steps.onlyDerivesColumnsFrom(columns)
+                        || ((firesMoreOften || usesWholeRow) && steps.buildsOnValueOfRow()));
+    }
+
+    /** Whether each write of an {@code AFTER} trigger replaces values by a query of its own table, as for a total of totals. */
+    private static boolean onlyRecounts(Routine trigger, SqlCode body, String table) {
+        return !trigger.firing().isBefore()
+                && findWrites(body).allMatch(statement -> {
+                    List<EmbeddedAssignment> assignments = EmbeddedAssignment.findAll(statement.sql());
+                    return statement.changes().stream().allMatch(change -> change.event() == TriggerEvent.UPDATE)
+                            && !assignments.isEmpty()
+                            && assignments.stream()
+                                    .allMatch(assignment -> assignment.storesOnlyTheTime()
+                                            || (!assignment.readsOldValue()
+                                                    && queries(
+                                                            assignment.value().sql(), table)));
+                });
+    }
+
+    private static Stream<SqlCode> findWrites(SqlCode body) {
+        return body.sql().splitStatements().stream()
+                .map(SqlCode::new)
+                .filter(statement -> !statement.changes().isEmpty());
     }
 
     /** Whether each write adds to counters from both transition tables. In new minus old, intermediate values cancel out. */
     private static boolean addsOnlyDifferences(Routine trigger, SqlCode body) {
         List<String> transitionTables = trigger.firing().transitionTables();
-        return body.sql().splitStatements().stream()
-                .map(SqlCode::new)
-                .filter(statement -> !statement.changes().isEmpty())
-                .allMatch(statement -> {
-                    List<EmbeddedAssignment> assignments = EmbeddedAssignment.findAll(statement.sql());
-                    return transitionTables.stream()
-                                            .distinct()
-                                            .filter(statement.words()::contains)
-                                            .count()
-                                    > 1
-                            && !assignments.isEmpty()
-                            && assignments.stream().allMatch(EmbeddedAssignment::accumulates);
-                });
+        return findWrites(body).allMatch(statement -> {
+            List<EmbeddedAssignment> assignments = EmbeddedAssignment.findAll(statement.sql());
+            return transitionTables.stream()
+                                    .distinct()
+                                    .filter(statement.words()::contains)
+                                    .count()
+                            > 1
+                    && !assignments.isEmpty()
+                    && assignments.stream().allMatch(EmbeddedAssignment::accumulates);
+        });
     }
 }

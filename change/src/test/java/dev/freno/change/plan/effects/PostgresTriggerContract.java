@@ -437,6 +437,10 @@ abstract class PostgresTriggerContract extends EffectsContract {
             FOR EACH ROW       | AFTER UPDATE ON tally FOR EACH ROW   | INSERT INTO history VALUES (NEW.n)
             FOR EACH ROW       | AFTER UPDATE ON tally FOR EACH ROW WHEN (OLD.* IS DISTINCT FROM NEW.*) | INSERT INTO history VALUES (NEW.id)
             FOR EACH ROW       | BEFORE UPDATE ON tally FOR EACH ROW  | IF NEW.n > 50 THEN NEW.flag := true; END IF
+            FOR EACH ROW       | BEFORE UPDATE ON tally FOR EACH ROW  | NEW.id := greatest(NEW.id, NEW.n)
+            FOR EACH ROW       | BEFORE UPDATE ON tally FOR EACH ROW  | NEW.id := OLD.n
+            FOR EACH ROW       | BEFORE UPDATE ON tally FOR EACH ROW WHEN (OLD.* IS DISTINCT FROM NEW.*) | NEW.id := OLD.id + 1
+            FOR EACH ROW       | AFTER UPDATE ON tally FOR EACH ROW   | UPDATE relay SET m = greatest(m, (SELECT n FROM tally))
             FOR EACH ROW       | AFTER DELETE ON orders FOR EACH ROW  | INSERT INTO history SELECT n FROM tally
             FOR EACH STATEMENT | AFTER UPDATE ON tally FOR EACH ROW   | INSERT INTO history VALUES (NEW.id)
             FOR EACH STATEMENT | AFTER UPDATE ON tally REFERENCING OLD TABLE was NEW TABLE became | UPDATE relay SET m = m + (SELECT sum(n) FROM became)
@@ -454,6 +458,8 @@ abstract class PostgresTriggerContract extends EffectsContract {
             FOR EACH ROW       | AFTER UPDATE ON tally FOR EACH ROW         | INSERT INTO history VALUES (NEW.id)
             FOR EACH ROW       | AFTER UPDATE ON tally FOR EACH ROW WHEN (OLD.id <> NEW.id) | INSERT INTO history VALUES (NEW.id)
             FOR EACH ROW       | BEFORE UPDATE ON tally FOR EACH ROW        | NEW.id := OLD.id + 1
+            FOR EACH ROW       | BEFORE UPDATE ON tally FOR EACH ROW        | NEW.flag := NEW.n > 50
+            FOR EACH ROW       | AFTER UPDATE ON tally FOR EACH ROW         | UPDATE relay SET m = (SELECT sum(n) FROM tally)
             FOR EACH STATEMENT | AFTER UPDATE ON tally REFERENCING OLD TABLE was NEW TABLE became | UPDATE relay SET m = m + (SELECT sum(n) FROM became) - (SELECT sum(n) FROM was)
             FOR EACH STATEMENT | AFTER UPDATE OF flag ON tally FOR EACH ROW | INSERT INTO history VALUES (NEW.n)
             FOR EACH STATEMENT | BEFORE UPDATE ON tally FOR EACH ROW        | IF NEW IS DISTINCT FROM OLD THEN NEW.flag := true; END IF
@@ -464,6 +470,32 @@ abstract class PostgresTriggerContract extends EffectsContract {
         createRecountAndSecondTrigger(firing, timing, body);
 
         assertSameAsPlain("DELETE FROM orders WHERE id > 10", SELECT_TALLY_AND_RELAY);
+    }
+
+    /** Regression: freno took the time for an intermediate value, which the second trigger could use. */
+    @Test
+    void recountThatSetsTheTimeRunsBesideATriggerThatSetsItToo() throws SQLException {
+        createRelay();
+        createTallyAndTrigger("FOR EACH ROW", "UPDATE tally SET n = (SELECT count(*) FROM orders), updated = now()");
+        execute("ALTER TABLE tally ADD updated TIMESTAMPTZ");
+        createSecondTrigger(
+                "BEFORE UPDATE ON tally FOR EACH ROW",
+                "IF NEW.updated IS NOT DISTINCT FROM OLD.updated THEN NEW.updated := now(); END IF");
+
+        assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT n, updated IS NULL FROM tally");
+    }
+
+    /** Regression: the version rose once for each chunk. */
+    @Test
+    void recountThatSkipsUnchangedRowsNeedsTheFlagBesideAVersion() throws SQLException {
+        createRelay();
+        createTallyAndTrigger(
+                "FOR EACH ROW",
+                "DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; UPDATE tally SET n = c WHERE n <> c; END");
+        createSecondTrigger("BEFORE UPDATE ON tally FOR EACH ROW", "NEW.id := OLD.id + 1");
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "witness", "--allow-triggers");
     }
 
     @Test

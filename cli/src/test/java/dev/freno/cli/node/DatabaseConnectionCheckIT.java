@@ -6,6 +6,7 @@ import dev.freno.lab.DatabaseAccount;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FaultProxy;
+import dev.freno.lab.FreePorts;
 import dev.freno.lab.MariaDbCluster;
 import dev.freno.lab.SharedTestCluster;
 import dev.freno.lab.TestClusterConfig;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -63,10 +65,11 @@ class DatabaseConnectionCheckIT {
                         && line.contains("unknown name"));
     }
 
-    /** Returns stores with the names shard10, shard11 and so on, which all list one server. */
-    private static List<StoreConfig> shards(int count, String address, String user, String password) {
-        String clusters = IntStream.range(10, 10 + count)
-                .mapToObj(i -> "\"shard%d\": {\"StaticHostsSettings\": {\"Hosts\": [\"%s\"]}}".formatted(i, address))
+    /** Returns one store for each address, with the names shard10, shard11 and so on. */
+    private static List<StoreConfig> shards(List<String> addresses, String user, String password) {
+        String clusters = IntStream.range(0, addresses.size())
+                .mapToObj(i -> "\"shard%d\": {\"StaticHostsSettings\": {\"Hosts\": [\"%s\"]}}"
+                        .formatted(10 + i, addresses.get(i)))
                 .collect(Collectors.joining(","));
         String stores = """
                 {"MySQL": {"User": "%s", "Password": "%s", "MetricQuery": "select 0", "Clusters": {%s}}}""".formatted(user, password, clusters);
@@ -80,26 +83,27 @@ class DatabaseConnectionCheckIT {
     @Test
     void furtherStoresWaitForTheFirstResultsWhileThePollsAreLate() throws InterruptedException {
         MariaDbCluster lab = SharedTestCluster.reset();
-        DatabaseServer replica = lab.replica(0);
         DatabaseAccount account = lab.probeUser();
-        try (FaultProxy proxy = FaultProxy.startForPort(replica.port())) {
-            List<Integer> connectionsAtEachLine = new ArrayList<>();
+        try (FaultProxy last = FaultProxy.startForPort(lab.replica(0).port())) {
+            // Each of the other stores has no result before its timeout.
+            List<String> addresses = new ArrayList<>(Collections.nCopies(8, "127.0.0.1:" + FreePorts.allocate()));
+            addresses.add("127.0.0.1:" + last.port());
+            List<Integer> loginsAtEachLine = new ArrayList<>();
             PrintWriter out = new PrintWriter(Writer.nullWriter()) {
                 @Override
                 public void println(String line) {
-                    connectionsAtEachLine.add(proxy.openConnectionCount());
+                    loginsAtEachLine.add(last.acceptedConnectionCount());
                 }
             };
             AtomicLong nanos = new AtomicLong();
 
-            boolean isFine = DatabaseConnectionCheck.run(
-                    shards(16, "127.0.0.1:" + proxy.port(), account.name(), account.password()),
+            var _ = DatabaseConnectionCheck.run(
+                    shards(addresses, account.name(), account.password()),
                     out,
                     () -> nanos.addAndGet(Duration.ofSeconds(1).toNanos()));
 
-            assertThat(isFine).isTrue();
-            assertThat(connectionsAtEachLine.getFirst()).isLessThan(16);
-            assertThat(connectionsAtEachLine.getLast()).isGreaterThanOrEqualTo(16);
+            assertThat(loginsAtEachLine.getFirst()).isZero();
+            assertThat(loginsAtEachLine.getLast()).isPositive();
         }
     }
 
@@ -110,7 +114,8 @@ class DatabaseConnectionCheckIT {
         primary.execute("create user limited@'%' identified by 'secret' with max_user_connections 10");
         try {
             assertThat(DatabaseConnectionCheck.run(
-                            shards(12, primary.address(), "limited", "secret"), new PrintWriter(out, true)))
+                            shards(Collections.nCopies(12, primary.address()), "limited", "secret"),
+                            new PrintWriter(out, true)))
                     .isFalse();
         } finally {
             primary.execute("drop user limited@'%'");

@@ -375,7 +375,7 @@ class DiscoveryPostgresIT {
 
             try (SeededNode node = SeededNode.startAlone(directory, stores.formatted(added + "," + naming))) {
                 node.awaitHost("slot.reporting");
-                node.expectRefusalWithoutAny200("slot.reporting");
+                node.expectRefusalWithoutAny200();
             }
         }
     }

@@ -244,15 +244,17 @@ final class AddingTriggerCheck {
 
     /** Whether a statement copies the rows of a transition table, or adds an amount that it computes from them. */
     private boolean addsForEachRow(SqlCode statement, Routine trigger, List<SqlCode> statements) throws SQLException {
+        TransitionQueries queries = findTransitionQueries(statement.sql(), trigger);
         if (isPlainInsert(statement)) {
-            return readsTransitionTable(statement, trigger)
+            return queries.readsEachRow()
+                    && !queries.mergesOrAddsRows()
                     && !statement.sql().containsKeyword(WORDS_THAT_COMBINE_ROWS)
                     && findAggregates(new SqlCode(withoutQueriesOfJsonKeys(statement.sql())))
                             .isEmpty();
         }
         // An amount can be a variable, as after SELECT count(*) INTO amount FROM old_rows.
         Set<String> wordsBesideTransitionTables = statements.stream()
-                .filter(other -> readsTransitionTable(other, trigger))
+                .filter(other -> findTransitionQueries(other.sql(), trigger).readsEachRow())
                 .flatMap(other -> other.words().stream())
                 .collect(Collectors.toSet());
         for (EmbeddedAssignment increment : findIncrements(statement)) {
@@ -264,7 +266,7 @@ final class AddingTriggerCheck {
         }
         SqlTemplate sql = statement.sql();
         // Without a count or a sum, a group adds its amount in each chunk that has one of its rows.
-        if (sql.containsKeyword(WORDS_THAT_COMBINE_ROWS)
+        if ((sql.containsKeyword(WORDS_THAT_COMBINE_ROWS) || queries.mergesOrAddsRows())
                 && readsTransitionTable(statement, trigger)
                 && Collections.disjoint(statement.words(), ADDITIVE_AGGREGATES)) {
             return false;
@@ -313,6 +315,10 @@ final class AddingTriggerCheck {
                 .filter(routine -> routine.kind() == Routine.Kind.AGGREGATE)
                 .map(Routine::name)
                 .toList();
+    }
+
+    TransitionQueries findTransitionQueries(SqlTemplate statement, Routine trigger) {
+        return new TransitionQueries(statement, trigger.firing().transitionTables(), key);
     }
 
     private static boolean readsTransitionTable(SqlCode statement, Routine trigger) {

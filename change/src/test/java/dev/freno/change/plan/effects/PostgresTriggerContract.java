@@ -556,6 +556,52 @@ abstract class PostgresTriggerContract extends EffectsContract {
         triggerThatKeepsTheValuesOfItsChunkInPlaceRuns(firing, body);
     }
 
+    /** Regression: the job ended with 0, although these queries give another result for each chunk than for all rows. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM tally WHERE id IN (SELECT t.id FROM tally t LEFT JOIN gone g ON g.id = 11 WHERE g.id IS NULL)",
+                "DELETE FROM tally WHERE id + 10 IN (SELECT 11 EXCEPT SELECT id FROM gone)",
+                "INSERT INTO history SELECT total FROM gone UNION SELECT 1 FROM gone",
+                "INSERT INTO history SELECT id FROM gone UNION ALL SELECT 1",
+                "INSERT INTO history SELECT a.id FROM gone a JOIN gone b ON b.id = a.id + 1",
+                "INSERT INTO history SELECT id FROM gone a WHERE EXISTS (SELECT FROM gone b WHERE b.id = a.id + 1)",
+                "INSERT INTO history SELECT id FROM tally WHERE id IN (SELECT sign(id) FROM gone)",
+                "INSERT INTO history SELECT 1 WHERE EXISTS (SELECT FROM gone)",
+                "UPDATE tally SET n = n + id WHERE id IN (SELECT sign(id) FROM gone)"
+            })
+    void triggerThatRelatesTheRowsOfItsChunkNeedsTheFlag(String body) throws SQLException {
+        triggerThatPassesOnAValueOfItsChunkNeedsTheFlag("REFERENCING OLD TABLE gone", body);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO history SELECT total FROM gone UNION ALL SELECT 1 FROM gone",
+                "INSERT INTO history SELECT id FROM gone EXCEPT SELECT n + 10 FROM tally",
+                "INSERT INTO history SELECT g.id FROM gone g LEFT JOIN tally t ON t.n + 10 = g.id WHERE t.id IS NULL",
+                "INSERT INTO history SELECT id FROM tally WHERE id + 10 IN (SELECT id FROM gone)",
+                "INSERT INTO history SELECT id FROM tally t WHERE EXISTS (SELECT FROM gone g WHERE g.id = t.id + 10)",
+                "UPDATE tally SET n = n - (SELECT count(*) FROM gone) WHERE id IN (SELECT sign(id) FROM gone)",
+                "UPDATE tally SET flag = true WHERE id IN (SELECT total FROM gone UNION SELECT 1 FROM gone)"
+            })
+    void triggerThatTreatsEachRowOfItsChunkAloneRuns(String body) throws SQLException {
+        triggerThatKeepsTheValuesOfItsChunkInPlaceRuns("REFERENCING OLD TABLE gone", body);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO history SELECT total FROM (SELECT * FROM became EXCEPT SELECT * FROM was) changed",
+                "INSERT INTO history SELECT b.id FROM became b LEFT JOIN was w USING (id, total) WHERE w.id IS NULL"
+            })
+    void triggerThatComparesEachRowWithItsFormerVersionRuns(String body) throws SQLException {
+        createRelay();
+        createTrigger("AFTER UPDATE ON orders REFERENCING OLD TABLE was NEW TABLE became", body);
+
+        assertSameAsPlain("UPDATE orders SET total = 5 WHERE id > 10", "SELECT count(*), sum(amount) FROM history");
+    }
+
     /** Regression: the trigger stored the count from before the last chunk. */
     @Test
     void triggerBeforeTheStatementMustNotReadWhatTheJobChanges() throws SQLException {

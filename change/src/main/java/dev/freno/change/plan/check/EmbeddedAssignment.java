@@ -24,6 +24,8 @@ record EmbeddedAssignment(SqlTemplate statement, int column, int end) {
     private static final Pattern REMOVAL_OF_KEYS =
             Pattern.compile("(\\S+ \\. )?\\S+( - '(?!PT?[-\\d])[A-Za-z_][\\w-]*')+");
 
+    private static final Pattern TEST_FOR_DIFFERENCE = Pattern.compile("DISTINCT FROM|< ?>|! ?=");
+
     static List<EmbeddedAssignment> findAll(SqlTemplate statement) {
         // The assignments of an upsert are found once its DO UPDATE stands alone.
         int verb = statement.findKeyword(0, "UPDATE");
@@ -94,6 +96,18 @@ record EmbeddedAssignment(SqlTemplate statement, int column, int end) {
 
     boolean readsOldValue() {
         return valueTokens().anyMatch(this::isOldValue);
+    }
+
+    /** Finds {@code SET first = c WHERE first IS NULL}. In contrast, {@code WHERE n <> c} only saves a needless write. */
+    boolean isConditionalOnOldValue() {
+        int where = statement.findKeyword(end, group(), Set.of("WHERE"));
+        int last = statement.findKeyword(where, group(), Set.of("RETURNING"));
+        return IntStream.range(where, last)
+                        .anyMatch(i -> statement.enclosingQueryStart(i) == statement.enclosingQueryStart(column)
+                                && isOldValue(i))
+                && !TEST_FOR_DIFFERENCE
+                        .matcher(String.join(" ", statement.normalizedTokens(where, last)))
+                        .find();
     }
 
     /** Finds {@code previous = n, n = n + d}. In contrast, {@code twice = 2 * (n + d)} is computed from the new value. */

@@ -250,7 +250,11 @@ final class OverwritingTriggerCheck {
     private boolean isHarmlessOperand(Use use, TableId table) {
         EmbeddedAssignment assignment = use.findAssignment();
         if (assignment != null) {
-            return !assignment.readsOldValue() || staysTrue(findTest(use), table) || isJsonMerge(assignment);
+            boolean overwrites = !assignment.readsOldValue() && !assignment.isConditionalOnOldValue();
+            return overwrites || staysTrue(findTest(use), table) || isJsonMerge(assignment);
+        }
+        if (isKeptByUpsert(use)) {
+            return false;
         }
         SqlTemplate sql = use.sql();
         if (use.token() > sql.findKeyword(0, "WHERE") || findTest(use) != Test.OTHER) {
@@ -260,6 +264,26 @@ final class OverwritingTriggerCheck {
             return isUpsertedValue || staysTrue(findTest(use), table) || isComparedWithStoredValue(use);
         }
         return !sql.containsKeyword(Set.of("NOTHING")) && yieldsSameRows(use, table);
+    }
+
+    /** Whether an upsert inserts a value into a column that its {@code DO UPDATE} leaves alone, such as the key. */
+    private static boolean isKeptByUpsert(Use use) {
+        SqlTemplate sql = use.sql();
+        int values = sql.findKeyword(sql.findKeyword(0, "INSERT"), "VALUES", "SELECT");
+        int update = sql.findKeyword(values, "DO");
+        if (!sql.tokenEquals(update + 1, "UPDATE")
+                || !sql.tokenEquals(values - 1, ")")
+                || use.token() < values
+                || use.token() > sql.findKeyword(values, "FROM", "WHERE", "ON")) {
+            return false;
+        }
+        int list = sql.tokenEquals(values, "VALUES") ? values + 1 : -1;
+        int position = (int) IntStream.range(values, use.token())
+                .filter(i -> sql.tokenEquals(i, ",") && sql.tokens.get(i).group() == list)
+                .count();
+        String column = nameAt(sql, sql.tokens.get(values - 2).group() + 1 + 2 * position);
+        return IntStream.range(update, sql.tokens.size())
+                .noneMatch(i -> nameAt(sql, i).equals(column));
     }
 
     /** Whether a query computes a value for each key, even for a key whose last row the job has removed. */

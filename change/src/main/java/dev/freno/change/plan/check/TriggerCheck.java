@@ -20,6 +20,9 @@ import java.util.stream.IntStream;
 
 /** Refuses the PostgreSQL rules and triggers whose result depends on how the rows are divided into statements. */
 final class TriggerCheck {
+    private static final Set<String> WORDS_THAT_CAN_SKIP_AN_INSERT =
+            Set.of("IF", "CASE", "EXCEPTION", "NOT", "CONFLICT", "MERGE");
+
     private final Catalog catalog;
     private final JobEffects effects;
     private final SqlTokenizer syntax;
@@ -116,14 +119,16 @@ final class TriggerCheck {
         return false;
     }
 
-    /** Whether a body also updates or deletes from each table into which it inserts, as it does to rebuild the rows of a summary. */
+    /** Whether a body also deletes from each table into which it inserts, or can update it instead, as it does for a summary. */
     static boolean replacesInsertedRows(SqlCode body) {
         List<SqlCode.Change> changes = body.changes();
+        boolean canSkipInsert = body.sql().containsKeyword(WORDS_THAT_CAN_SKIP_AN_INSERT);
         return changes.stream()
                 .filter(insert -> insert.event() == TriggerEvent.INSERT)
                 .allMatch(insert -> changes.stream()
-                        .anyMatch(other -> other.event() != TriggerEvent.INSERT
-                                && other.table().equals(insert.table())));
+                        .filter(other -> other.table().equals(insert.table()))
+                        .anyMatch(other -> other.event() == TriggerEvent.DELETE
+                                || (other.event() == TriggerEvent.UPDATE && canSkipInsert)));
     }
 
     /** A rule such as {@code DO ALSO INSERT INTO log VALUES (OLD.id)} does, and so does {@code DO INSTEAD NOTHING}. */

@@ -602,6 +602,31 @@ abstract class PostgresTriggerContract extends EffectsContract {
         assertSameAsPlain("UPDATE orders SET total = 5 WHERE id > 10", "SELECT count(*), sum(amount) FROM history");
     }
 
+    /** Regression: the job ended with 0, and the count after an early chunk stayed in the table. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE n = 7",
+                "INSERT INTO tally (id, n) VALUES ((SELECT count(*) FROM orders), 1) ON CONFLICT (id) DO UPDATE SET n = 1",
+                "INSERT INTO tally (id, n) VALUES (2, (SELECT count(*) FROM orders)) ON CONFLICT (id) DO UPDATE SET flag = true",
+                "INSERT INTO history VALUES ((SELECT count(*) FROM orders)); UPDATE history SET amount = 0 WHERE false"
+            })
+    void recountThatNoLaterChunkReplacesNeedsTheFlag(String body) throws SQLException {
+        triggerThatPassesOnAValueOfItsChunkNeedsTheFlag("FOR EACH ROW", body);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE n IS NULL OR n <> (SELECT count(*) FROM orders)",
+                "INSERT INTO tally (id, n) VALUES (2, (SELECT count(*) FROM orders)) ON CONFLICT (id) DO UPDATE SET n = excluded.n",
+                "DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; UPDATE tally SET n = c WHERE id = 2;"
+                        + " IF NOT FOUND THEN INSERT INTO tally VALUES (2, c); END IF; END"
+            })
+    void recountThatEachChunkReplacesRuns(String body) throws SQLException {
+        triggerThatKeepsTheValuesOfItsChunkInPlaceRuns("FOR EACH ROW", body);
+    }
+
     /** Regression: the trigger stored the count from before the last chunk. */
     @Test
     void triggerBeforeTheStatementMustNotReadWhatTheJobChanges() throws SQLException {

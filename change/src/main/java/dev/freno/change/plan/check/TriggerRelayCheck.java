@@ -3,6 +3,7 @@ package dev.freno.change.plan.check;
 import static dev.freno.change.plan.check.EmbeddedAssignment.nameAt;
 
 import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.Catalog.ColumnDefinition;
 import dev.freno.change.catalog.Catalog.TriggerEvent;
 import dev.freno.change.catalog.Routine;
 import dev.freno.change.catalog.TableId;
@@ -41,8 +42,15 @@ final class TriggerRelayCheck {
      * @param body the routine or view that has the statement
      * @param position the number of earlier statements in that body
      * @param dependsOnChunks whether the trigger is readable, and runs once for each chunk or reads rows that the job changes
+     * @param targetColumns the columns of the tables that the statement changes
      */
-    private record Statement(Routine trigger, SqlCode body, int position, SqlCode code, boolean dependsOnChunks) {
+    private record Statement(
+            Routine trigger,
+            SqlCode body,
+            int position,
+            SqlCode code,
+            boolean dependsOnChunks,
+            List<ColumnDefinition> targetColumns) {
         List<EmbeddedAssignment> assignments() {
             return EmbeddedAssignment.findAll(code.sql());
         }
@@ -63,10 +71,15 @@ final class TriggerRelayCheck {
                     .anyMatch(i -> computedColumns().contains(nameAt(sql, i)));
         }
 
+        /** Includes the generated columns that depend on the assigned ones. */
         private Set<String> findColumns(Stream<EmbeddedAssignment> assignments) {
-            return assignments
+            Set<String> assigned = assignments
                     .map(assignment -> nameAt(code.sql(), assignment.column()))
                     .collect(Collectors.toSet());
+            Stream<String> generated = targetColumns.stream()
+                    .filter(column -> !Collections.disjoint(Names.findWords(column.generation()), assigned))
+                    .map(column -> Names.normalize(column.name()));
+            return Stream.concat(assigned.stream(), generated).collect(Collectors.toSet());
         }
 
         /** Whether a change is one of several by which the body replaces the rows of a table. */
@@ -151,11 +164,25 @@ final class TriggerRelayCheck {
             for (SqlCode body : additions.findBodies(code)) {
                 List<SqlTemplate> parts = body.sql().splitStatements();
                 for (int i = 0; i < parts.size(); i++) {
-                    statements.add(new Statement(trigger, body, i, new SqlCode(parts.get(i)), dependsOnChunks));
+                    SqlCode part = new SqlCode(parts.get(i));
+                    statements.add(new Statement(
+                            trigger, body, i, part, dependsOnChunks, findTargetColumns(part, body, trigger)));
                 }
             }
         }
         return statements;
+    }
+
+    private List<ColumnDefinition> findTargetColumns(SqlCode statement, SqlCode body, Routine trigger)
+            throws SQLException {
+        List<ColumnDefinition> columns = new ArrayList<>();
+        for (Change change : statement.changes()) {
+            for (TableId table :
+                    ExpressionEffects.findTables(catalog, Set.of(change.table()), body, trigger.schema())) {
+                columns.addAll(catalog.columns(table));
+            }
+        }
+        return columns;
     }
 
     private static boolean observes(Statement reader, Statement writer, Change change, List<Routine> fired) {

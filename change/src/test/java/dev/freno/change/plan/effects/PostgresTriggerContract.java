@@ -485,6 +485,20 @@ abstract class PostgresTriggerContract extends EffectsContract {
         assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT n, updated IS NULL FROM tally");
     }
 
+    /** Regression: the history got the intermediate counts through the generated column. */
+    @Test
+    void recountNeedsTheFlagIfAnotherTriggerRecordsAColumnGeneratedFromIt() throws SQLException {
+        createRecountAndSecondTrigger(
+                "FOR EACH ROW", "AFTER UPDATE ON tally FOR EACH ROW", "INSERT INTO history VALUES (NEW.twice)");
+        execute("ALTER TABLE tally ADD twice INT GENERATED ALWAYS AS (2 * n) STORED");
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "witness", "--allow-triggers");
+
+        execute("ALTER TABLE tally DROP twice, ADD twice INT GENERATED ALWAYS AS (2 * id) STORED");
+        assertSameAsPlain("DELETE FROM orders WHERE id > 10", SELECT_TALLY_AND_RELAY);
+    }
+
     /** Regression: the version rose once for each chunk. */
     @Test
     void recountThatSkipsUnchangedRowsNeedsTheFlagBesideAVersion() throws SQLException {

@@ -318,7 +318,7 @@ final class AddingTriggerCheck {
     }
 
     TransitionQueries findTransitionQueries(SqlTemplate statement, Routine trigger) {
-        return new TransitionQueries(statement, trigger.firing().transitionTables(), key);
+        return TransitionQueries.of(statement, trigger.firing().transitionTables(), key);
     }
 
     private static boolean readsTransitionTable(SqlCode statement, Routine trigger) {

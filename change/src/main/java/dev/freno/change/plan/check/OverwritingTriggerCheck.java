@@ -449,7 +449,7 @@ final class OverwritingTriggerCheck {
     /** Accepts a test for a row, a total, a loop over the rows, a list of keys, and the rows that a change reads. */
     private boolean isUseOfSingleRows(Use use, TriggerBody body) {
         Use query = use.query();
-        if (queries.findTransitionQueries(query.sql(), trigger).needsOtherChunks(query.token())) {
+        if (queries.findTransitionQueries(query.sql(), trigger).needsOtherChunks()) {
             return false;
         }
         if (findTest(use) != Test.OTHER && !use.sql().tokenEquals(findOpeningOfQuery(use) - 1, "IN")) {

@@ -585,6 +585,12 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "INSERT INTO history SELECT id FROM gone a WHERE EXISTS (SELECT FROM gone b WHERE b.id = a.id + 1)",
                 "INSERT INTO history SELECT id FROM tally WHERE id IN (SELECT sign(id) FROM gone)",
                 "INSERT INTO history SELECT 1 WHERE EXISTS (SELECT FROM gone)",
+                "INSERT INTO history SELECT 1 FROM tally t WHERE EXISTS (SELECT FROM gone g WHERE g.total > t.n AND g.id > 0)",
+                "INSERT INTO history SELECT id FROM tally WHERE id = ANY (ARRAY(SELECT sign(id) FROM gone))",
+                "INSERT INTO history SELECT t.id FROM tally t LEFT JOIN gone g ON g.id = t.id + 11",
+                "INSERT INTO history SELECT t.id FROM gone g RIGHT JOIN tally t ON g.id = t.id + 11",
+                "WITH g AS (SELECT * FROM gone) INSERT INTO history SELECT a.id FROM g a JOIN g b ON b.id = a.id + 1",
+                "WITH g AS (SELECT sign(id) k FROM gone) INSERT INTO history SELECT id FROM tally WHERE id IN (SELECT k FROM g)",
                 "UPDATE tally SET n = n + id WHERE id IN (SELECT sign(id) FROM gone)"
             })
     void triggerThatRelatesTheRowsOfItsChunkNeedsTheFlag(String body) throws SQLException {
@@ -596,6 +602,9 @@ abstract class PostgresTriggerContract extends EffectsContract {
             strings = {
                 "INSERT INTO history SELECT total FROM gone UNION ALL SELECT 1 FROM gone",
                 "INSERT INTO history SELECT id FROM gone EXCEPT SELECT n + 10 FROM tally",
+                "WITH g AS (SELECT * FROM gone) INSERT INTO history SELECT 1 FROM g UNION ALL SELECT 2 FROM g",
+                "INSERT INTO history SELECT x FROM gone, LATERAL (SELECT id x UNION ALL SELECT 1) f",
+                "INSERT INTO history SELECT id FROM (TABLE gone) g",
                 "INSERT INTO history SELECT g.id FROM gone g LEFT JOIN tally t ON t.n + 10 = g.id WHERE t.id IS NULL",
                 "INSERT INTO history SELECT id FROM tally WHERE id + 10 IN (SELECT id FROM gone)",
                 "INSERT INTO history SELECT id FROM tally t WHERE EXISTS (SELECT FROM gone g WHERE g.id = t.id + 10)",

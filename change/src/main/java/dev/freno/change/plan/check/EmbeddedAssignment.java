@@ -24,7 +24,14 @@ record EmbeddedAssignment(SqlTemplate statement, int column, int end) {
     private static final Pattern REMOVAL_OF_KEYS =
             Pattern.compile("(\\S+ \\. )?\\S+( - '(?!PT?[-\\d])[A-Za-z_][\\w-]*')+");
 
-    private static final Pattern TEST_FOR_DIFFERENCE = Pattern.compile("DISTINCT FROM|< ?>|! ?=");
+    private static final String DIFFERS = "(IS DISTINCT FROM|< ?>|! ?=)";
+
+    /** Matches what follows a column in a test that each chunk can pass, such as {@code n <> c} and {@code last = OLD.id}. */
+    private static final Pattern AFTER_REPEATABLE_TEST =
+            Pattern.compile("((, [^()]*)?\\) )?" + DIFFERS + "|= OLD \\.|IS NOT NULL|> 0");
+
+    private static final Pattern BEFORE_REPEATABLE_TEST =
+            Pattern.compile("(" + DIFFERS + "|OLD \\. \\S+ =)( \\S+ \\.)?$");
 
     static List<EmbeddedAssignment> findAll(SqlTemplate statement) {
         // The assignments of an upsert are found once its DO UPDATE stands alone.
@@ -102,12 +109,25 @@ record EmbeddedAssignment(SqlTemplate statement, int column, int end) {
     boolean isConditionalOnOldValue() {
         int where = statement.findKeyword(end, group(), Set.of("WHERE"));
         int last = statement.findKeyword(where, group(), Set.of("RETURNING"));
-        return IntStream.range(where, last)
-                        .anyMatch(i -> statement.enclosingQueryStart(i) == statement.enclosingQueryStart(column)
-                                && isOldValue(i))
-                && !TEST_FOR_DIFFERENCE
-                        .matcher(String.join(" ", statement.normalizedTokens(where, last)))
-                        .find();
+        List<EmbeddedAssignment> assignments = findAll(statement);
+        List<Integer> tests = IntStream.range(where, last)
+                .filter(i -> statement.enclosingQueryStart(i) == statement.enclosingQueryStart(column))
+                .filter(i -> assignments.stream()
+                        .anyMatch(other -> other.group() == group() && isOldValueOf(other.column, i)))
+                .boxed()
+                .toList();
+        return !tests.isEmpty()
+                && tests.stream()
+                        .noneMatch(i -> AFTER_REPEATABLE_TEST
+                                        .matcher(normalizedText(i + 1, last))
+                                        .lookingAt()
+                                || BEFORE_REPEATABLE_TEST
+                                        .matcher(normalizedText(where, i))
+                                        .find());
+    }
+
+    private String normalizedText(int from, int to) {
+        return String.join(" ", statement.normalizedTokens(from, to));
     }
 
     /** Finds {@code previous = n, n = n + d}. In contrast, {@code twice = 2 * (n + d)} is computed from the new value. */

@@ -294,18 +294,27 @@ final class OverwritingTriggerCheck {
         int values = sql.findKeyword(sql.findKeyword(0, "INSERT"), "VALUES", "SELECT");
         int update = sql.findKeyword(values, "DO");
         if (!sql.tokenEquals(update + 1, "UPDATE")
-                || !sql.tokenEquals(values - 1, ")")
+                || sql.isQualifier(use.token()) // a record can hold both a key and a count
                 || use.token() < values
                 || use.token() > sql.findKeyword(values, "FROM", "WHERE", "ON")) {
             return false;
+        }
+        if (EmbeddedAssignment.findAll(sql).stream().anyMatch(EmbeddedAssignment::isConditionalOnOldValue)) {
+            return true;
+        }
+        Set<String> wordsOfUpdate = IntStream.range(update, sql.tokens.size())
+                .mapToObj(i -> nameAt(sql, i))
+                .collect(Collectors.toSet());
+        boolean namesColumns = sql.tokenEquals(values - 1, ")");
+        if (!namesColumns) {
+            return Collections.disjoint(wordsOfUpdate, List.of("excluded", nameAt(sql, use.token())));
         }
         int list = sql.tokenEquals(values, "VALUES") ? values + 1 : -1;
         int position = (int) IntStream.range(values, use.token())
                 .filter(i -> sql.tokenEquals(i, ",") && sql.tokens.get(i).group() == list)
                 .count();
-        String column = nameAt(sql, sql.tokens.get(values - 2).group() + 1 + 2 * position);
-        return IntStream.range(update, sql.tokens.size())
-                .noneMatch(i -> nameAt(sql, i).equals(column));
+        int firstColumn = sql.tokens.get(values - 2).group() + 1;
+        return !wordsOfUpdate.contains(nameAt(sql, firstColumn + 2 * position));
     }
 
     /** Whether a query computes a value for each key, even for a key whose last row the job has removed. */

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /** Refuses the PostgreSQL rules and triggers whose result depends on how the rows are divided into statements. */
 final class TriggerCheck {
     private static final Set<String> WORDS_THAT_CAN_SKIP_AN_INSERT =
-            Set.of("IF", "CASE", "EXCEPTION", "NOT", "CONFLICT", "MERGE");
+            Set.of("FOUND", "ROW_COUNT", "EXISTS", "ELSE", "EXCEPTION", "CONFLICT", "MERGE");
 
     private final Catalog catalog;
     private final JobEffects effects;

@@ -632,10 +632,13 @@ abstract class PostgresTriggerContract extends EffectsContract {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE n = 7",
+                "UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE n = 7 AND id <> 5",
+                "UPDATE tally SET n = (SELECT count(*) FROM orders), flag = true WHERE NOT flag",
+                "INSERT INTO tally VALUES (2, (SELECT count(*) FROM orders)) ON CONFLICT (id) DO UPDATE SET flag = true",
+                "INSERT INTO tally VALUES (2, (SELECT count(*) FROM orders)) ON CONFLICT (id) DO UPDATE SET n = excluded.n WHERE tally.n IS NULL",
                 "INSERT INTO tally (id, n) VALUES ((SELECT count(*) FROM orders), 1) ON CONFLICT (id) DO UPDATE SET n = 1",
                 "INSERT INTO tally (id, n) VALUES (2, (SELECT count(*) FROM orders)) ON CONFLICT (id) DO UPDATE SET flag = true",
-                "INSERT INTO history VALUES ((SELECT count(*) FROM orders)); UPDATE history SET amount = 0 WHERE false"
+                "IF true THEN INSERT INTO history VALUES ((SELECT count(*) FROM orders)); UPDATE history SET amount = 0 WHERE false; END IF"
             })
     void recountThatNoLaterChunkReplacesNeedsTheFlag(String body) throws SQLException {
         triggerThatPassesOnAValueOfItsChunkNeedsTheFlag("FOR EACH ROW", body);
@@ -645,6 +648,10 @@ abstract class PostgresTriggerContract extends EffectsContract {
     @ValueSource(
             strings = {
                 "UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE n IS NULL OR n <> (SELECT count(*) FROM orders)",
+                "UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE n > 0",
+                "UPDATE tally SET n = 100 WHERE n = 7; UPDATE tally SET n = (SELECT max(id) FROM orders) WHERE n = OLD.id",
+                "DECLARE r RECORD; BEGIN SELECT 2 AS k, count(*) AS c INTO r FROM orders;"
+                        + " INSERT INTO tally (id, n) VALUES (r.k, r.c) ON CONFLICT (id) DO UPDATE SET n = excluded.n; END",
                 "INSERT INTO tally (id, n) VALUES (2, (SELECT count(*) FROM orders)) ON CONFLICT (id) DO UPDATE SET n = excluded.n",
                 "DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; UPDATE tally SET n = c WHERE id = 2;"
                         + " IF NOT FOUND THEN INSERT INTO tally VALUES (2, c); END IF; END"

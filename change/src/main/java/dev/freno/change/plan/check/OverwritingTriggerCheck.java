@@ -28,7 +28,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Refuses a PostgreSQL trigger that can store a value in an early chunk which no later chunk corrects.
@@ -57,11 +56,6 @@ final class OverwritingTriggerCheck {
 
     private static final Pattern DIFFERS_FROM_QUERIED_COLUMN =
             Pattern.compile("(IS DISTINCT FROM|< ?>|! ?=) \\( SELECT (\\w+ \\. )?(?<column>\\w+) FROM ");
-
-    /** Matches the text {@code 'UPDATE %I SET …'}, but not the {@code 'UPDATE'} that a trigger compares with {@code TG_OP}. */
-    private static final Pattern WRITING_SQL = Pattern.compile("(?i)\\b(INSERT|UPDATE|DELETE|MERGE)\\s");
-
-    private static final Pattern COMMON_AGGREGATE = Pattern.compile("(?i)\\b(count|sum|avg|min|max|\\w+_agg)\\s*\\(");
 
     /** The built-in functions that keep their argument for a later statement. */
     private static final Set<String> STORING_FUNCTIONS = Set.of("set_config", "setval");
@@ -101,10 +95,13 @@ final class OverwritingTriggerCheck {
     }
 
     void check() throws SQLException {
-        if (trigger.firing().isPerStatement() && code.calledRoutines().stream().anyMatch(this::writesWithExecute)) {
+        List<DynamicWrites> dynamic = code.calledRoutines().stream()
+                .map(routine -> new DynamicWrites(syntax, routine))
+                .toList();
+        if (trigger.firing().isPerStatement() && dynamic.stream().anyMatch(DynamicWrites::exist)) {
             throw refusal("runs once for each statement, and writes with EXECUTE, which freno cannot analyse");
         }
-        if (code.calledRoutines().stream().anyMatch(this::recountsWithExecute)) {
+        if (dynamic.stream().anyMatch(writes -> writes.mayStoreTotalOf(effects.table()))) {
             throw refusal("writes a total of " + effects.table().displayName()
                     + " with EXECUTE, so freno cannot tell where intermediate totals go");
         }
@@ -138,32 +135,6 @@ final class OverwritingTriggerCheck {
                         + " the statements");
             }
         }
-    }
-
-    private boolean writesWithExecute(Routine routine) {
-        return findDynamicWrites(routine).findAny().isPresent();
-    }
-
-    private boolean recountsWithExecute(Routine routine) {
-        List<String> table = new SqlTemplate(syntax, effects.table().name()).qualifiedNameAt(0);
-        Set<String> namesOfTable = Set.of(Names.normalize(table.get(table.size() - 1)), "tg_table_name", "tg_relid");
-        return findDynamicWrites(routine)
-                .anyMatch(statement -> hasLiteral(statement, COMMON_AGGREGATE)
-                        && !Collections.disjoint(Names.findWords(statement.toString()), namesOfTable));
-    }
-
-    /** Returns the statements that have the text of a write, if the routine has {@code EXECUTE}. */
-    private Stream<SqlTemplate> findDynamicWrites(Routine routine) {
-        return Stream.ofNullable(SqlCode.ofSource(syntax, routine.source()))
-                .filter(source -> source.sql().containsKeyword(Set.of("EXECUTE")))
-                .flatMap(source -> source.sql().splitStatements().stream())
-                .filter(statement -> !statement.containsKeyword(Set.of("RAISE")) && hasLiteral(statement, WRITING_SQL));
-    }
-
-    private static boolean hasLiteral(SqlTemplate statement, Pattern text) {
-        return statement.tokens.stream()
-                .anyMatch(
-                        token -> token.isLiteral() && text.matcher(token.text()).find());
     }
 
     private RefusedException refusal(String cause) {

@@ -549,6 +549,8 @@ abstract class PostgresTriggerContract extends EffectsContract {
             REFERENCING OLD TABLE gone | IF (SELECT count(*) FROM gone WHERE id = 11) = 0 THEN DELETE FROM tally; END IF
             FOR EACH STATEMENT | EXECUTE 'UPDATE tally SET n = n + 1'
             FOR EACH ROW | EXECUTE 'INSERT INTO history SELECT count(*) FROM orders'
+            FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; EXECUTE 'INSERT INTO history VALUES ($1)' USING c; END
+            FOR EACH ROW | DECLARE c INT; BEGIN EXECUTE concat('SELECT count(*) FROM ', TG_TABLE_NAME) INTO c; EXECUTE 'INSERT INTO history VALUES ($1)' USING c; END
             FOR EACH ROW | EXECUTE format('UPDATE tally SET n = greatest(n, (SELECT count(*) FROM %I))', TG_TABLE_NAME)
             FOR EACH ROW | PERFORM set_config('a.b', (SELECT count(*) FROM orders)::text, true); UPDATE tally SET n = greatest(n, current_setting('a.b')::int)
             FOR EACH ROW | DECLARE c INT := 0; BEGIN IF EXISTS (SELECT FROM orders WHERE id > 10) THEN c := 99; END IF; UPDATE tally SET n = greatest(n, c); END
@@ -566,6 +568,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
             REFERENCING OLD TABLE gone | DELETE FROM tally USING gone WHERE tally.id + 10 = gone.id
             FOR EACH STATEMENT | EXECUTE 'NOTIFY changes'; UPDATE tally SET flag = true
             FOR EACH ROW | EXECUTE 'INSERT INTO history SELECT count(*) FROM history'
+            FOR EACH ROW | EXECUTE 'INSERT INTO history SELECT count(*) + length($2) FROM jsonb_each($1)' USING to_jsonb(OLD), TG_TABLE_NAME
             FOR EACH ROW | DECLARE c INT; BEGIN SELECT sum(id) INTO c FROM orders; IF c IS NULL THEN c := 0; END IF; UPDATE tally SET n = c; EXCEPTION WHEN OTHERS THEN NULL; END
             FOR EACH ROW | DECLARE k INT; BEGIN IF TG_OP = 'DELETE' THEN k := 1; ELSE k = 2; END IF; UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE id = k; END
             """)

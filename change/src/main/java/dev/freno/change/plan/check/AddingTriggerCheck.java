@@ -259,6 +259,7 @@ final class AddingTriggerCheck {
                 .collect(Collectors.toSet());
         for (EmbeddedAssignment increment : findIncrements(statement)) {
             if (Collections.disjoint(increment.findOtherNames(), wordsBesideTransitionTables)
+                    || findTransitionQueries(increment.value().sql(), trigger).mergesOrAddsRows()
                     || (readsTransitionTable(increment.value(), trigger)
                             && !ADDITIVE_AGGREGATES.containsAll(findAggregates(increment.value())))) {
                 return false;

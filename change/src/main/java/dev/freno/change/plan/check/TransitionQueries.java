@@ -77,9 +77,8 @@ record TransitionQueries(SqlTemplate sql, List<String> tables, List<String> key)
 
     private boolean isJoinedWithItself(int source) {
         int query = sql.enclosingQueryStart(source);
-        int joining = isInFilter(source)
-                ? sql.enclosingQueryStart(sql.tokens.get(source).group())
-                : query;
+        int open = sql.tokens.get(source).group();
+        int joining = isInFilter(source) || sql.tokenEquals(open - 1, "JOIN") ? sql.enclosingQueryStart(open) : query;
         return findSources()
                 .filter(other -> other != source && nameAt(sql, other).equals(nameAt(sql, source)))
                 .map(sql::enclosingQueryStart)
@@ -101,7 +100,8 @@ record TransitionQueries(SqlTemplate sql, List<String> tables, List<String> key)
                 && IntStream.range(
                                 sql.findKeyword(join, sql.tokens.get(join).group(), Set.of("WHERE")),
                                 findEndOfOperand(join))
-                        .anyMatch(i -> sql.tokenEquals(i, "IS") && sql.tokenEquals(i + 1, "NULL"));
+                        .anyMatch(i -> sql.tokenEquals(i, "ISNULL")
+                                || (sql.tokenEquals(i, "IS") && sql.tokenEquals(i + 1, "NULL")));
     }
 
     /** Returns the outer {@code JOIN} that adds a transition table to the rows of ordinary tables; -1 if there is none. */
@@ -137,11 +137,12 @@ record TransitionQueries(SqlTemplate sql, List<String> tables, List<String> key)
         List<String> columns = IntStream.range(start, end)
                 .filter(i -> sql.tokens.get(i).group() == sql.tokens.get(source).group())
                 .filter(i -> !sql.isQualified(i) || aliases.contains(nameAt(sql, i - 2)))
-                .filter(i -> !isTest || isComparedForEquality(i))
+                .filter(i -> isTest ? isComparedForEquality(i) : endsSelectedValue(i))
                 .mapToObj(i -> nameAt(sql, i))
                 .toList();
-        boolean selectsWholeRow =
-                !isTest && IntStream.range(start, end).anyMatch(i -> isStar(i) || isWholeRow(i, aliases));
+        boolean selectsWholeRow = !isTest
+                && IntStream.range(start, end)
+                        .anyMatch(i -> (sql.tokenEquals(i, "*") && endsSelectedValue(i)) || isWholeRow(i, aliases));
         return selectsWholeRow
                 || (!key.isEmpty() && key.stream().allMatch(column -> columns.contains(nameAt(sql.of(column), 0))));
     }
@@ -154,9 +155,11 @@ record TransitionQueries(SqlTemplate sql, List<String> tables, List<String> key)
         return !nameAt(sql, token).isEmpty() && aliases.contains(nameAt(sql, token)) && !sql.isQualifier(token);
     }
 
-    private boolean isStar(int token) {
-        return sql.tokenEquals(token, "*")
-                && (sql.tokenEquals(token + 1, ",") || sql.isKeyword(token + 1, Set.of("FROM")));
+    /** A cast and an alias keep the values apart. An operator, as in {@code id % 3}, may not. */
+    private boolean endsSelectedValue(int token) {
+        return sql.tokenEquals(token + 1, ",")
+                || sql.tokenEquals(token + 1, ":")
+                || sql.isKeyword(token + 1, Set.of("AS", "FROM"));
     }
 
     private IntStream findSources() {

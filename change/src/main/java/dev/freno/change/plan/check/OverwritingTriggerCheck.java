@@ -270,22 +270,23 @@ final class OverwritingTriggerCheck {
                 || use.token() > sql.findKeyword(values, "FROM", "WHERE", "ON")) {
             return false;
         }
-        if (EmbeddedAssignment.findAll(sql).stream().anyMatch(EmbeddedAssignment::isConditionalOnOldValue)) {
+        List<EmbeddedAssignment> assignments = EmbeddedAssignment.findAll(sql);
+        if (assignments.stream().anyMatch(EmbeddedAssignment::isConditionalOnOldValue)) {
             return true;
         }
-        Set<String> wordsOfUpdate = IntStream.range(update, sql.tokens.size())
-                .mapToObj(i -> nameAt(sql, i))
-                .collect(Collectors.toSet());
         boolean namesColumns = sql.tokenEquals(values - 1, ")");
         if (!namesColumns) {
-            return Collections.disjoint(wordsOfUpdate, List.of("excluded", nameAt(sql, use.token())));
+            List<String> namesOfValue = List.of("excluded", nameAt(sql, use.token()));
+            return IntStream.range(update, sql.tokens.size()).noneMatch(i -> namesOfValue.contains(nameAt(sql, i)));
         }
         int list = sql.tokenEquals(values, "VALUES") ? values + 1 : -1;
         int position = (int) IntStream.range(values, use.token())
                 .filter(i -> sql.tokenEquals(i, ",") && sql.tokens.get(i).group() == list)
                 .count();
         int firstColumn = sql.tokens.get(values - 2).group() + 1;
-        return !wordsOfUpdate.contains(nameAt(sql, firstColumn + 2 * position));
+        String column = nameAt(sql, firstColumn + 2 * position);
+        return assignments.stream()
+                .noneMatch(assignment -> nameAt(sql, assignment.column()).equals(column));
     }
 
     /** Whether a query computes a value for each key, even for a key whose last row the job has removed. */

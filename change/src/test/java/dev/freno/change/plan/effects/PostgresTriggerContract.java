@@ -641,6 +641,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
             strings = {
                 "UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE n = 7 AND id <> 5",
                 "UPDATE tally SET n = (SELECT count(*) FROM orders), flag = true WHERE NOT flag",
+                "INSERT INTO tally (id, n) VALUES (2, (SELECT count(*) FROM orders)) ON CONFLICT (id) DO UPDATE SET flag = excluded.n > 0",
                 "INSERT INTO tally VALUES (2, (SELECT count(*) FROM orders)) ON CONFLICT (id) DO UPDATE SET flag = true",
                 "INSERT INTO tally VALUES (2, (SELECT count(*) FROM orders)) ON CONFLICT (id) DO UPDATE SET n = excluded.n WHERE tally.n IS NULL",
                 "INSERT INTO tally (id, n) VALUES ((SELECT count(*) FROM orders), 1) ON CONFLICT (id) DO UPDATE SET n = 1",

@@ -82,10 +82,18 @@ public record Expression(Span span, List<Query> subqueries, List<Call> calls, Li
 
     /** Returns the arguments of one of this expression's calls. */
     public List<Expression> argumentsOf(Call call) {
+        return splitAtCommas(call.arguments().start(), call.arguments().end());
+    }
+
+    /** Returns the values of a row in parentheses, such as one after {@code VALUES}. */
+    public List<Expression> elements() {
+        return splitAtCommas(span.start() + 1, span.end() - 1);
+    }
+
+    private List<Expression> splitAtCommas(int first, int end) {
         SqlTemplate sql = span.source();
         List<Expression> arguments = new ArrayList<>();
-        int start = call.arguments().start();
-        int end = call.arguments().end();
+        int start = first;
         int brackets = 0;
         for (int i = start; i < end; i = sql.tokenEquals(i, "(") ? sql.findClosingParenthesis(i) : i + 1) {
             brackets += sql.tokenEquals(i, "[") ? 1 : sql.tokenEquals(i, "]") ? -1 : 0;

@@ -246,7 +246,8 @@ final class AddingTriggerCheck {
     private boolean addsForEachRow(SqlCode statement, Routine trigger, List<SqlCode> statements) throws SQLException {
         TransitionQueries queries = findTransitionQueries(statement.sql(), trigger);
         if (isPlainInsert(statement)) {
-            return queries.readsEachRow()
+            return readsTransitionTable(statement, trigger)
+                    && !queries.onlyTestsForRows()
                     && !queries.mergesOrAddsRows()
                     && !statement.sql().containsKeyword(WORDS_THAT_COMBINE_ROWS)
                     && findAggregates(new SqlCode(withoutQueriesOfJsonKeys(statement.sql())))
@@ -254,7 +255,8 @@ final class AddingTriggerCheck {
         }
         // An amount can be a variable, as after SELECT count(*) INTO amount FROM old_rows.
         Set<String> wordsBesideTransitionTables = statements.stream()
-                .filter(other -> findTransitionQueries(other.sql(), trigger).readsEachRow())
+                .filter(other -> readsTransitionTable(other, trigger)
+                        && !findTransitionQueries(other.sql(), trigger).onlyTestsForRows())
                 .flatMap(other -> other.words().stream())
                 .collect(Collectors.toSet());
         for (EmbeddedAssignment increment : findIncrements(statement)) {
@@ -319,7 +321,7 @@ final class AddingTriggerCheck {
     }
 
     TransitionQueries findTransitionQueries(SqlTemplate statement, Routine trigger) {
-        return TransitionQueries.of(statement, trigger.firing().transitionTables(), key);
+        return new TransitionQueries(statement, trigger.firing().transitionTables(), key);
     }
 
     private static boolean readsTransitionTable(SqlCode statement, Routine trigger) {

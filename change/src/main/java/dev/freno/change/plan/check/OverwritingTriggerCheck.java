@@ -259,34 +259,12 @@ final class OverwritingTriggerCheck {
         return !sql.containsKeyword(Set.of("NOTHING")) && yieldsSameRows(use, table);
     }
 
-    /** Whether an upsert inserts a value into a column that its {@code DO UPDATE} leaves alone, such as the key. */
+    /** Whether an upsert inserts a value that the next chunk does not replace. */
     private static boolean isKeptByUpsert(Use use) {
-        SqlTemplate sql = use.sql();
-        int values = sql.findKeyword(sql.findKeyword(0, "INSERT"), "VALUES", "SELECT");
-        int update = sql.findKeyword(values, "DO");
-        if (!sql.tokenEquals(update + 1, "UPDATE")
-                || sql.isQualifier(use.token()) // a record can hold both a key and a count
-                || use.token() < values
-                || use.token() > sql.findKeyword(values, "FROM", "WHERE", "ON")) {
-            return false;
-        }
-        List<EmbeddedAssignment> assignments = EmbeddedAssignment.findAll(sql);
-        if (assignments.stream().anyMatch(EmbeddedAssignment::isConditionalOnOldValue)) {
-            return true;
-        }
-        boolean namesColumns = sql.tokenEquals(values - 1, ")");
-        if (!namesColumns) {
-            List<String> namesOfValue = List.of("excluded", nameAt(sql, use.token()));
-            return IntStream.range(update, sql.tokens.size()).noneMatch(i -> namesOfValue.contains(nameAt(sql, i)));
-        }
-        int list = sql.tokenEquals(values, "VALUES") ? values + 1 : -1;
-        int position = (int) IntStream.range(values, use.token())
-                .filter(i -> sql.tokenEquals(i, ",") && sql.tokens.get(i).group() == list)
-                .count();
-        int firstColumn = sql.tokens.get(values - 2).group() + 1;
-        String column = nameAt(sql, firstColumn + 2 * position);
-        return assignments.stream()
-                .noneMatch(assignment -> nameAt(sql, assignment.column()).equals(column));
+        // A record can hold both a key and a count.
+        return !use.sql().isQualifier(use.token())
+                && EmbeddedStatement.findAll(use.sql()).stream()
+                        .anyMatch(statement -> statement.keepsInsertedValue(use.token()));
     }
 
     /** Whether a query computes a value for each key, even for a key whose last row the job has removed. */

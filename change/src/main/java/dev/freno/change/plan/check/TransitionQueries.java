@@ -1,200 +1,238 @@
 package dev.freno.change.plan.check;
 
-import static dev.freno.change.plan.check.EmbeddedAssignment.nameAt;
-
+import dev.freno.change.plan.effects.Names;
+import dev.freno.change.syntax.Expression;
+import dev.freno.change.syntax.Name;
+import dev.freno.change.syntax.Node;
+import dev.freno.change.syntax.Query;
+import dev.freno.change.syntax.QueryBody;
+import dev.freno.change.syntax.QueryBody.Select;
+import dev.freno.change.syntax.QueryBody.SetOperation;
+import dev.freno.change.syntax.RowSelection;
+import dev.freno.change.syntax.SqlStatement;
 import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.TableSource;
+import dev.freno.change.syntax.TableSource.Factor;
+import dev.freno.change.syntax.With;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The queries of transition tables in one statement of a trigger. A transition table has only the rows of one chunk, so a
- * query must treat each of its rows alone.
- *
- * @param tables the lower-case names of the trigger's transition tables, and of the {@code WITH} queries that read them
- * @param key the key of the chunked table
+ * The queries of transition tables in one step of a trigger. A transition table has only the rows of one chunk, so a query
+ * must treat each of its rows alone.
  */
-record TransitionQueries(SqlTemplate sql, List<String> tables, List<String> key) {
-    private static final Set<String> SET_OPERATORS = Set.of("UNION", "INTERSECT", "EXCEPT");
+final class TransitionQueries {
+    private static final Pattern TEST_FOR_NULL = Pattern.compile("(?i)\\bIS\\s*NULL\\b");
+    private static final Pattern EQUALS_SIGN = Pattern.compile("[^<>!]=");
 
-    static TransitionQueries of(SqlTemplate sql, List<String> transitionTables, List<String> key) {
-        TransitionQueries queries = new TransitionQueries(sql, transitionTables, key);
-        for (int open = 0; open < sql.tokens.size(); open++) {
-            String name = queries.findNameOfWithQuery(open);
-            if (!name.isEmpty() && queries.hasChangedRows(open, sql.findClosingParenthesis(open), true)) {
-                List<String> tables =
-                        Stream.concat(queries.tables.stream(), Stream.of(name)).toList();
-                queries = new TransitionQueries(sql, tables, key);
+    private final List<SqlStatement> statements;
+
+    /** The lower-case names of the trigger's transition tables, and of the {@code WITH} queries that read them. */
+    private final Set<String> sourceNames;
+
+    private final Set<String> key;
+
+    /** @param key the key of the chunked table */
+    TransitionQueries(SqlTemplate step, List<String> transitionTables, List<String> key) {
+        this.statements = EmbeddedStatement.findAll(step).stream()
+                .map(EmbeddedStatement::tree)
+                .toList();
+        this.key = Names.normalize(key);
+        this.sourceNames = new HashSet<>(transitionTables);
+        for (With.Cte query : findAll(With.Cte.class).toList()) {
+            if (hasSource(query)) {
+                sourceNames.add(Names.normalize(query.name().last()));
             }
         }
-        return queries;
-    }
-
-    /** Returns the name of the {@code WITH} query whose {@code SELECT} stands in a parenthesis; otherwise an empty text. */
-    private String findNameOfWithQuery(int open) {
-        boolean isWithQuery =
-                sql.tokenEquals(open - 1, "AS") && sql.tokenEquals(open, "(") && sql.tokenEquals(open + 1, "SELECT");
-        return isWithQuery && open >= 2 ? nameAt(sql, open - 2) : "";
     }
 
     /**
-     * Whether the statement reads each changed row. {@code WHERE id IN (SELECT customer_id FROM gone)} does not: it holds once
-     * for all rows of a customer, but in each chunk that has one of them.
+     * Finds {@code WHERE id IN (SELECT customer_id FROM gone)} in a step that reads the changed rows nowhere else. That holds
+     * once for all rows of a customer, but in each chunk that has one of them.
      */
-    boolean readsEachRow() {
-        return findSources()
-                .filter(source ->
-                        findNameOfWithQuery(sql.tokens.get(source).group()).isEmpty())
-                .anyMatch(source -> !isInFilter(source) || identifiesRows(source));
+    boolean onlyTestsForRows() {
+        List<Node> tests = findAll(Query.class)
+                .filter(query -> isTest(query) && hasSource(query) && !testsKey(query))
+                .map(Node.class::cast)
+                .toList();
+        List<Node> definitions = findAll(With.Cte.class)
+                .filter(query -> query.body() instanceof Query)
+                .map(Node.class::cast)
+                .toList();
+        return !tests.isEmpty()
+                && findAll(Factor.class)
+                        .filter(this::isSource)
+                        .allMatch(source -> isWithin(source, tests) || isWithin(source, definitions));
     }
 
-    /** Whether a set operator merges equal values of several rows, or a row can come from no transition table. */
+    /** Whether a set operation merges equal values of several rows, or a row can come from no transition table. */
     boolean mergesOrAddsRows() {
-        for (int select = 0; select < sql.tokens.size(); select++) {
-            int operator = findOperatorBefore(select);
-            if (sql.isKeyword(select, Set.of("SELECT", "VALUES"))
-                    && operator >= 0
-                    && !isInFilter(operator)
-                    && !sql.tokenEquals(sql.tokens.get(operator).group() - 1, "LATERAL")) {
-                boolean isUnion = sql.tokenEquals(operator, "UNION");
-                boolean keepsDuplicates = isUnion && sql.tokenEquals(operator + 1, "ALL");
-                int group = sql.tokens.get(operator).group();
-                if (!hasChangedRows(group + 1, operator, keepsDuplicates)
-                        || (isUnion && !hasChangedRows(operator, findEndOfOperand(operator), keepsDuplicates))) {
-                    return true;
-                }
-            }
-        }
-        return findSources().anyMatch(source -> findOuterJoin(source) >= 0);
+        List<Node> tests = findAll(Query.class)
+                .filter(TransitionQueries::isTest)
+                .map(Node.class::cast)
+                .toList();
+        return findAll(TableSource.Join.class).anyMatch(this::keepsRowsWithoutSource)
+                || findAll(SetOperation.class)
+                        .filter(operation -> hasSource(operation) && !isWithin(operation, tests))
+                        .anyMatch(this::mergesOrAddsRows);
+    }
+
+    private boolean mergesOrAddsRows(SetOperation operation) {
+        boolean keepsDuplicates = operation.operators().stream().allMatch("UNION ALL"::equals);
+        return IntStream.range(0, operation.operands().size())
+                .filter(i -> i == 0 || operation.operators().get(i - 1).startsWith("UNION"))
+                .mapToObj(operation.operands()::get)
+                .anyMatch(operand -> keepsDuplicates ? !hasSource(operand) : !selectsKey(operand));
     }
 
     /** Whether a transition table is joined with itself, or searched for a row that another chunk can have. */
     boolean needsOtherChunks() {
-        return findSources()
-                .anyMatch(source -> isJoinedWithItself(source) || isSubtracted(source) || isInAntiJoin(source));
+        return findAll(RowSelection.class).anyMatch(query -> joinsSourceWithItself(query) || isAntiJoin(query))
+                || findAll(SetOperation.class).anyMatch(this::subtractsSource);
     }
 
-    private boolean isJoinedWithItself(int source) {
-        int query = sql.enclosingQueryStart(source);
-        int open = sql.tokens.get(source).group();
-        int joining = isInFilter(source) || sql.tokenEquals(open - 1, "JOIN") ? sql.enclosingQueryStart(open) : query;
-        return findSources()
-                .filter(other -> other != source && nameAt(sql, other).equals(nameAt(sql, source)))
-                .map(sql::enclosingQueryStart)
-                .anyMatch(other -> other == query || other == joining);
-    }
-
-    /** In contrast, {@code SELECT * FROM became EXCEPT SELECT * FROM was} compares each row with itself. */
-    private boolean isSubtracted(int source) {
-        int operator = findOperatorBefore(sql.enclosingQueryStart(source));
-        return sql.tokenEquals(operator, "EXCEPT")
-                && !(identifiesRows(source)
-                        && hasChangedRows(sql.tokens.get(operator).group() + 1, operator, false));
+    private boolean joinsSourceWithItself(RowSelection query) {
+        List<String> joined = Stream.concat(
+                        query.from().stream(),
+                        query.whereTerms().stream()
+                                .flatMap(term -> term.subqueries().stream())
+                                .filter(TransitionQueries::isTest))
+                .flatMap(part -> part.descendants(Factor.class).stream())
+                .map(TransitionQueries::nameOf)
+                .toList();
+        return query.factors().stream()
+                .anyMatch(factor -> isSource(factor) && Collections.frequency(joined, nameOf(factor)) > 1);
     }
 
     /** Finds {@code LEFT JOIN gone … WHERE gone.id IS NULL}. */
-    private boolean isInAntiJoin(int source) {
-        int join = findOuterJoin(source);
-        return join >= 0
-                && IntStream.range(
-                                sql.findKeyword(join, sql.tokens.get(join).group(), Set.of("WHERE")),
-                                findEndOfOperand(join))
-                        .anyMatch(i -> sql.tokenEquals(i, "ISNULL")
-                                || (sql.tokenEquals(i, "IS") && sql.tokenEquals(i + 1, "NULL")));
+    private boolean isAntiJoin(RowSelection query) {
+        return TEST_FOR_NULL.matcher(query.whereText()).find()
+                && query.from().stream()
+                        .flatMap(chain -> chain.descendantsOutsideOfSubqueries(TableSource.Join.class).stream())
+                        .anyMatch(this::keepsRowsWithoutSource);
     }
 
-    /** Returns the outer {@code JOIN} that adds a transition table to the rows of ordinary tables; -1 if there is none. */
-    private int findOuterJoin(int source) {
-        for (int joined = source; joined >= 0; joined = sql.tokens.get(joined).group()) {
-            if (sql.tokenEquals(joined - 1, "JOIN") && sql.isKeyword(joined - 2, Set.of("LEFT", "FULL", "OUTER"))) {
-                return hasChangedRows(sql.enclosingQueryStart(joined), joined, true) ? -1 : joined - 1;
-            }
+    private boolean keepsRowsWithoutSource(TableSource.Join join) {
+        boolean isLeft = hasSource(join.left());
+        boolean isRight = hasSource(join.right());
+        return switch (join.type()) {
+            case INNER -> false;
+            case LEFT -> isRight && !isLeft;
+            case RIGHT -> isLeft && !isRight;
+            case FULL -> isLeft != isRight;
+        };
+    }
+
+    /** In contrast, {@code SELECT * FROM became EXCEPT SELECT * FROM was} compares each row with itself. */
+    private boolean subtractsSource(SetOperation operation) {
+        List<QueryBody> operands = operation.operands();
+        return IntStream.range(1, operands.size())
+                .filter(i -> operation.operators().get(i - 1).startsWith("EXCEPT") && hasSource(operands.get(i)))
+                .anyMatch(i -> !selectsKey(operands.get(0)) || !selectsKey(operands.get(i)));
+    }
+
+    /** Whether a subquery after {@code IN} selects the key, or one after {@code EXISTS} compares it. */
+    private boolean testsKey(Query test) {
+        Select select = test.select();
+        if (select == null || !follows(test, Set.of("EXISTS"))) {
+            return selectsKey(test);
         }
-        int right = sql.findKeyword(source, sql.tokens.get(source).group(), Set.of("RIGHT"));
-        int end = findEndOfOperand(source);
-        return right < end && !sql.tokenEquals(right + 1, "(") && !hasChangedRows(right, end, true) ? right : -1;
+        return hasKey(
+                select,
+                select.whereTerms().stream()
+                        .filter(term -> EQUALS_SIGN.matcher(term.text()).find())
+                        .flatMap(term -> term.names().stream())
+                        .toList());
     }
 
-    private boolean hasChangedRows(int from, int to, boolean mayLackKey) {
-        return findSources()
-                .anyMatch(source -> from <= source && source < to && (mayLackKey || identifiesRows(source)));
-    }
-
-    /** Whether the query of a transition table selects the key or all columns, or after {@code EXISTS} tests the key. */
-    private boolean identifiesRows(int source) {
-        if (sql.tokenEquals(source - 1, "TABLE")) {
-            return true;
+    /** Whether each row of a result belongs to one changed row, because it has the key or the whole row. */
+    private boolean selectsKey(QueryBody body) {
+        if (body instanceof Query query) {
+            return selectsKey(query.body());
         }
-        int query = sql.enclosingQueryStart(source);
-        boolean isTest = sql.tokenEquals(query - 2, "EXISTS");
-        int start = isTest ? source : query;
-        int end = isTest
-                ? findEndOfOperand(source)
-                : sql.findKeyword(query, sql.tokens.get(source).group(), Set.of("FROM"));
-        List<String> aliases =
-                List.of(nameAt(sql, source), nameAt(sql, sql.tokenEquals(source + 1, "AS") ? source + 2 : source + 1));
-        List<String> columns = IntStream.range(start, end)
-                .filter(i -> sql.tokens.get(i).group() == sql.tokens.get(source).group())
-                .filter(i -> !sql.isQualified(i) || aliases.contains(nameAt(sql, i - 2)))
-                .filter(i -> isTest ? isComparedForEquality(i) : endsSelectedValue(i))
-                .mapToObj(i -> nameAt(sql, i))
-                .toList();
-        boolean selectsWholeRow = !isTest
-                && IntStream.range(start, end)
-                        .anyMatch(i -> (sql.tokenEquals(i, "*") && endsSelectedValue(i)) || isWholeRow(i, aliases));
+        if (body instanceof SetOperation operation) {
+            return operation.operands().stream().allMatch(this::selectsKey);
+        }
+        if (!(body instanceof Select select) || !hasSource(select)) {
+            return false;
+        }
+        List<Expression> values =
+                select.items().stream().map(QueryBody.SelectItem::value).toList();
+        List<String> qualifiers = findQualifiersOfSources(select);
+        boolean selectsWholeRow = values.isEmpty()
+                || select.items().stream().anyMatch(QueryBody.SelectItem::isStar)
+                || values.stream()
+                        .flatMap(value -> value.names().stream())
+                        .anyMatch(name -> name.parts().size() == 1 && qualifiers.contains(name.last()));
+        // A cast keeps the keys apart. An operator, as in id % 3, may not.
         return selectsWholeRow
-                || (!key.isEmpty() && key.stream().allMatch(column -> columns.contains(nameAt(sql.of(column), 0))));
+                || hasKey(
+                        select,
+                        values.stream()
+                                .filter(value ->
+                                        value.asName() != null || value.text().contains("::"))
+                                .flatMap(value -> value.names().stream())
+                                .toList());
     }
 
-    private boolean isComparedForEquality(int column) {
-        return sql.tokenEquals(column + 1, "=") || sql.tokenEquals(column - (sql.isQualified(column) ? 3 : 1), "=");
+    private boolean hasKey(Select select, List<Name> columns) {
+        List<String> qualifiers = findQualifiersOfSources(select);
+        return !key.isEmpty()
+                && columns.stream()
+                        .filter(column -> column.qualifier().isEmpty() || qualifiers.contains(column.qualifier()))
+                        .map(column -> Names.normalize(column.last()))
+                        .toList()
+                        .containsAll(key);
     }
 
-    private boolean isWholeRow(int token, List<String> aliases) {
-        return !nameAt(sql, token).isEmpty() && aliases.contains(nameAt(sql, token)) && !sql.isQualifier(token);
+    private List<String> findQualifiersOfSources(Select select) {
+        return select.factors().stream()
+                .filter(this::hasSource)
+                .map(Factor::qualifier)
+                .toList();
     }
 
-    /** A cast and an alias keep the values apart. An operator, as in {@code id % 3}, may not. */
-    private boolean endsSelectedValue(int token) {
-        return sql.tokenEquals(token + 1, ",")
-                || sql.tokenEquals(token + 1, ":")
-                || sql.isKeyword(token + 1, Set.of("AS", "FROM"));
+    private static boolean isTest(Query subquery) {
+        return follows(subquery, Set.of("IN", "ANY", "EXISTS"));
     }
 
-    private IntStream findSources() {
-        return IntStream.range(0, sql.tokens.size()).filter(this::isSource);
+    /** Whether one of these keywords stands before the parentheses of a subquery, or before the {@code ARRAY} around them. */
+    private static boolean follows(Query subquery, Set<String> keywords) {
+        SqlTemplate sql = subquery.span().source();
+        int before = subquery.span().start() - 2;
+        return sql.isKeyword(sql.isKeyword(before, Set.of("ARRAY")) ? before - 2 : before, keywords);
     }
 
-    private boolean isSource(int token) {
-        int query = sql.enclosingQueryStart(token);
-        return query >= 0
-                && tables.contains(nameAt(sql, token))
-                && !sql.isQualifier(token)
-                && (sql.isKeyword(token - 1, Set.of("FROM", "JOIN", "USING", "TABLE"))
-                        || (sql.tokenEquals(token - 1, "(") && sql.isKeyword(token - 2, Set.of("FROM")))
-                        || (sql.tokenEquals(token - 1, ",")
-                                && sql.tokens.get(token).group()
-                                        == sql.tokens.get(query).group()));
+    private static boolean isWithin(Node node, List<Node> others) {
+        return others.stream()
+                .anyMatch(other -> other.descendants(Node.class).stream().anyMatch(node::equals));
     }
 
-    private boolean isInFilter(int token) {
-        int before = sql.tokens.get(token).group() - 1;
-        return sql.isKeyword(sql.tokenEquals(before, "ARRAY") ? before - 2 : before, Set.of("IN", "ANY", "EXISTS"));
+    private boolean hasSource(Node node) {
+        return node.descendants(Factor.class).stream().anyMatch(this::isSource);
     }
 
-    /** Returns the set operator whose right operand begins at a token; -1 if there is none. */
-    private int findOperatorBefore(int query) {
-        int before = query - 1;
-        while (sql.tokenEquals(before, "(") || sql.isKeyword(before, Set.of("ALL", "DISTINCT"))) {
-            before--;
+    private boolean isSource(Factor factor) {
+        return sourceNames.contains(nameOf(factor));
+    }
+
+    /** Returns the lower-case name of an unqualified table or of a {@code WITH} query; empty for any other item. */
+    private static String nameOf(Factor factor) {
+        if (factor instanceof TableSource.CteReference query) {
+            return Names.normalize(query.name().last());
         }
-        return sql.isKeyword(before, SET_OPERATORS) ? before : -1;
+        return factor instanceof TableSource.Table table
+                        && table.name().qualifier().isEmpty()
+                ? Names.normalize(table.name().last())
+                : "";
     }
 
-    private int findEndOfOperand(int token) {
-        int group = sql.tokens.get(token).group();
-        int end = group < 0 ? sql.tokens.size() : sql.findClosingParenthesis(group);
-        return Math.min(end, sql.findKeyword(token + 1, group, SET_OPERATORS));
+    private <T> Stream<T> findAll(Class<T> type) {
+        return statements.stream().flatMap(statement -> statement.descendants(type).stream());
     }
 }

@@ -1,13 +1,11 @@
 package dev.freno.server;
 
 import static dev.freno.lab.Eventually.eventually;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
 import dev.freno.lab.TestClusterConfig;
-import dev.freno.server.LocalNode.JsonResponse;
 import dev.freno.server.group.MovableMoments;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -82,15 +80,16 @@ class PatroniMaintenanceIT {
                 lab.standby(0).start();
                 lab.awaitCaughtUp(lab.standby(0), lab.primary());
                 lab.standby(0).pauseReplay();
-                JsonResponse refusal = eventually(
-                        "a refusal",
+                // The primary's reading of the same standby, standby.NAME, can pass the threshold first.
+                eventually(
+                        "a refusal that names the standby's address",
                         LocalNode.AWAIT_TIMEOUT,
                         () -> {
                             lab.primary().execute("insert into t values (1)");
                             return node.get("/check/app/postgresql/orders");
                         },
-                        reply -> reply.status() == 429);
-                assertThat(refusal.stringField("Host")).isEqualTo(lab.standby(0).address());
+                        reply -> reply.status() == 429
+                                && lab.standby(0).address().equals(reply.stringField("Host")));
             }
         } finally {
             patroni.stop(0);

@@ -75,13 +75,7 @@ class ManyStoresIT {
                         return node.text("/metrics");
                     },
                     metrics -> metrics.contains("freno_store_refuses{"));
-            if (firstVerdict.contains("freno_store_refuses{reason=\"PROBE_FAILED\"")) {
-                // The only accepted cause: a starved machine has delayed the primary's position by more than a second.
-                eventually(
-                        LocalNode.AWAIT_TIMEOUT,
-                        () -> assertThat(node.text("/events"))
-                                .contains("its primary " + lab.primary().address() + " does not answer"));
-            }
+            assertThat(firstVerdict).doesNotContain("freno_store_refuses{reason=\"PROBE_FAILED\"");
         }
     }
 

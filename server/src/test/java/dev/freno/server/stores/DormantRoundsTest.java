@@ -14,10 +14,13 @@ import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.store.TurnSettings;
+import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.ReconnectPolicy;
 import dev.freno.server.sources.StoreHostInventory.DiscoveryStatus;
+import dev.freno.server.stores.postgresql.WalPosition;
 import dev.freno.server.stores.probe.ProbeResult;
+import dev.freno.server.stores.probe.ServerSettings;
 import dev.freno.server.stores.report.StoreReport;
 import dev.freno.server.stores.schedule.IdleStoreSettings;
 import dev.freno.server.stores.servers.StoreDiscovery;
@@ -373,6 +376,29 @@ class DormantRoundsTest {
         assertThat(runRound()).isLessThan(Duration.ofMillis(200));
         store.advanceTime(PAUSE);
         assertThat(sendFirstCheck()).isEqualTo(CheckReason.THRESHOLD_EXCEEDED);
+    }
+
+    /** Regression: the round ended with the replica's reading from before the late position, and blamed the primary. */
+    @ParameterizedTest
+    @CsvSource({"BY_POSITION, 1500", "BY_POSITION, 4000", "TO_COME, 1500", "TO_COME, 4000"})
+    void roundWaitsForALatePositionOfThePrimary(ServerSettings.LagMethod method, long delayMillis) {
+        setup.lag = method;
+        setup.probe = new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, Duration.ofSeconds(10));
+        start();
+        store.world = () -> {
+            primary.position = new WalPosition("cluster", 1, store.now / MILLI);
+            replica.position = primary.position;
+        };
+        runRound();
+        primary.duringPositionQuery = () -> {
+            primary.duringPositionQuery = () -> {};
+            store.advanceTime(Duration.ofMillis(delayMillis));
+        };
+
+        assertThat(runRound()).isGreaterThan(Duration.ofMillis(delayMillis));
+
+        assertThat(reportedVerdict().reason()).isEqualTo(CheckReason.OK);
+        assertThat(store.events).isEmpty();
     }
 
     /** Regression: {@code explain} said that the job must wait for a count of sessions. */

@@ -99,6 +99,7 @@ class ScriptedServer {
     ProbeResult.SessionResult sessions = new ProbeResult.UncountedSessions("access denied");
     int sessionCounts;
     Runnable duringSessionCount = () -> {};
+    Runnable duringPositionQuery = () -> {};
     int cpuQueries;
     Runnable duringCpuQuery = () -> {};
 
@@ -203,6 +204,7 @@ class ScriptedServer {
             @Override
             public WritePosition readPrimaryWritePosition() throws ServerException {
                 recordRequestOrFail("written");
+                duringPositionQuery.run();
                 WritePosition answer = answersWithErrors
                         ? WritePosition.failed(SHUTDOWN)
                         : new WritePosition(logged == null ? position : logged, isReadOnly)

@@ -378,7 +378,8 @@ public record ReplicationLag(StoreConfig config, ProbedServers servers, StoreSch
                 nowNanos,
                 config.databaseMetrics().get(metric).threshold(),
                 schedule.plan(nowNanos).positionNanos(),
-                awaitedPositionsSinceNanos(primaries));
+                awaitedPositionsSinceNanos(primaries),
+                schedule.isRoundAfterPauseRunning());
     }
 
     /** A round does not wait for the position of a primary to which it has already failed to connect. */

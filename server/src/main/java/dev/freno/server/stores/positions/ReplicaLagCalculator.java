@@ -140,8 +140,10 @@ public final class ReplicaLagCalculator {
      * @param threshold the metric's threshold in seconds; a lag below it need not be exact
      * @param sampleNanos the present interval of the primaries' position probes
      * @param lastProbeAllNanos when all servers were last scheduled for an immediate probe
+     * @param isRoundAfterPause whether a round of a dormant or waking store is running, which ends with the first readings
      */
-    public record MeasurementContext(long nowNanos, double threshold, long sampleNanos, long lastProbeAllNanos) {
+    public record MeasurementContext(
+            long nowNanos, double threshold, long sampleNanos, long lastProbeAllNanos, boolean isRoundAfterPause) {
         /**
          * Returns whether to wait for a pending position probe. The position that was sampled at the given time is old,
          * and would make a replica look behind.
@@ -251,10 +253,15 @@ public final class ReplicaLagCalculator {
             if (context.awaitsPositionSampledAt(clock.newestSampleNanos())) {
                 return null;
             }
-            Failure primaryFailure =
-                    context.nowNanos() - clock.newestSampleNanos() > POSITION_OVERDUE_NANOS + context.sampleNanos()
-                            ? unresponsivePrimaryFailure(primary, replica, explainMissingPosition)
-                            : null;
+            boolean isOverdue =
+                    context.nowNanos() - clock.newestSampleNanos() > POSITION_OVERDUE_NANOS + context.sampleNanos();
+            Failure primaryFailure = isOverdue ? explainMissingPosition.apply(primary) : null;
+            if (isOverdue && primaryFailure == null) {
+                if (context.isRoundAfterPause()) {
+                    return null; // the round waits until the primary's probe answers or fails
+                }
+                primaryFailure = unresponsivePrimaryFailure(primary, replica);
+            }
             MetricReading lag = replica.estimatesReplayTime()
                     ? estimateReplayTime(primary, clock, applied, replica, primaryFailure)
                     : computeLag(primary, clock, applied, replica, context, primaryFailure);
@@ -324,19 +331,13 @@ public final class ReplicaLagCalculator {
                                 other != null && clock.newestPosition().sharesGtidDomainWith(other.newestPosition()));
     }
 
-    /** Returns the failure for a primary that has reported positions before, but not recently. */
-    private static Failure unresponsivePrimaryFailure(
-            InstanceKey primary,
-            MeasuredReplica replica,
-            Function<InstanceKey, @Nullable Failure> explainMissingPosition) {
-        Failure reported = explainMissingPosition.apply(primary);
-        return reported == null
-                ? replica.failedReading(
-                        ProbeFailureKind.TIMEOUT,
-                        KnownProblem.PRIMARY_DOWN,
-                        "its primary " + primary + " does not answer"
-                                + (replica.primaries().size() > 1 ? ", which is one of several" : ""))
-                : reported;
+    /** Returns the failure for a primary whose position is overdue, although its probe has not failed yet. */
+    private static Failure unresponsivePrimaryFailure(InstanceKey primary, MeasuredReplica replica) {
+        return replica.failedReading(
+                ProbeFailureKind.TIMEOUT,
+                KnownProblem.PRIMARY_DOWN,
+                "its primary " + primary + " does not answer"
+                        + (replica.primaries().size() > 1 ? ", which is one of several" : ""));
     }
 
     private MetricReading estimateReplayTime(

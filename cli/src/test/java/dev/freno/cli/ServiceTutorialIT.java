@@ -80,11 +80,14 @@ class ServiceTutorialIT {
             String text = step.text().strip();
             if (step.language().equals("text")) {
                 boolean isFromJob = text.startsWith("freno: ");
-                eventually(
-                        text,
-                        LIMIT,
-                        isFromJob ? terminals.getLast()::logTail : lastOutput,
-                        Tutorial.patternOf(text).asPredicate());
+                // If the first probes are slow, freno prints its addresses first, and names the replica later.
+                for (String part : text.startsWith("Watching") ? text.lines().toList() : List.of(text)) {
+                    eventually(
+                            part,
+                            LIMIT,
+                            isFromJob ? terminals.getLast()::logTail : lastOutput,
+                            Tutorial.patternOf(part).asPredicate());
+                }
             } else if (text.startsWith("freno serve") || text.contains("while freno_turn")) {
                 terminals.add(start(text.replace("freno serve", "exec freno serve --http-port 9777")));
                 lastOutput = terminals.getLast()::logTail;

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 final class TransitionQueries {
     private static final Pattern TEST_FOR_NULL = Pattern.compile("(?i)\\bIS\\s*NULL\\b");
     private static final Pattern EQUALS_SIGN = Pattern.compile("[^<>!]=");
+    private static final Pattern COUNT_OR_SUM = Pattern.compile("(?i)\\b(count|sum)\\s*\\(");
 
     private final List<SqlStatement> statements;
 
@@ -90,10 +91,46 @@ final class TransitionQueries {
                 .anyMatch(operand -> keepsDuplicates ? !hasSource(operand) : !selectsKey(operand));
     }
 
-    /** Whether a transition table is joined with itself, or searched for a row that another chunk can have. */
+    /** Whether a query relates different changed rows, or searches a transition table for a row that another chunk can have. */
     boolean needsOtherChunks() {
-        return findAll(RowSelection.class).anyMatch(query -> joinsSourceWithItself(query) || isAntiJoin(query))
+        return findAll(RowSelection.class)
+                        .anyMatch(
+                                query -> joinsSourceWithItself(query) || pairsDifferentRows(query) || isAntiJoin(query))
                 || findAll(SetOperation.class).anyMatch(this::subtractsSource);
+    }
+
+    /** Finds old and new rows that are joined or looked up by anything but their key. Totals may be joined by their groups. */
+    private boolean pairsDifferentRows(RowSelection query) {
+        List<Factor> sources = query.factors().stream().filter(this::hasSource).toList();
+        if (sources.stream().allMatch(this::isTotal)) {
+            return false;
+        }
+        if (sources.size() > 1 && !findPairing(sources.stream()).hasEqualKeys(query)) {
+            return true;
+        }
+        return query.descendantsOutsideOfSubqueries(Expression.class).stream()
+                .flatMap(expression -> expression.subqueries().stream())
+                .filter(subquery -> !isTotal(subquery))
+                .flatMap(subquery -> subquery.descendants(Select.class).stream())
+                .filter(inner -> inner.factors().stream().anyMatch(this::isSource))
+                .anyMatch(inner -> {
+                    RowPairing pairing = findPairing(Stream.concat(sources.stream(), inner.factors().stream()));
+                    return !pairing.hasEqualKeys(inner) && !pairing.looksUpKey(query, inner);
+                });
+    }
+
+    private RowPairing findPairing(Stream<Factor> factors) {
+        return new RowPairing(
+                key, factors.filter(this::hasSource).map(Factor::qualifier).toList());
+    }
+
+    /** Whether a subquery, a derived table or a {@code WITH} query counts or sums rows. */
+    private boolean isTotal(Node node) {
+        Stream<? extends Node> definitions = node instanceof TableSource.CteReference reference
+                ? findAll(With.Cte.class)
+                        .filter(query -> Names.normalize(query.name().last()).equals(nameOf(reference)))
+                : Stream.of(node);
+        return definitions.anyMatch(query -> COUNT_OR_SUM.matcher(query.text()).find());
     }
 
     private boolean joinsSourceWithItself(RowSelection query) {

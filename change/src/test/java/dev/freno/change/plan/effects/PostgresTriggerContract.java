@@ -629,13 +629,43 @@ abstract class PostgresTriggerContract extends EffectsContract {
     @ValueSource(
             strings = {
                 "INSERT INTO history SELECT total FROM (SELECT * FROM became EXCEPT SELECT * FROM was) changed",
-                "INSERT INTO history SELECT b.id FROM became b LEFT JOIN was w USING (id, total) WHERE w.id IS NULL"
+                "INSERT INTO history SELECT b.id FROM became b LEFT JOIN was w USING (id, total) WHERE w.id IS NULL",
+                "INSERT INTO history SELECT w.total FROM was w JOIN became b ON (b.id = w.id) AND b.total <> w.total",
+                "INSERT INTO history SELECT was.total FROM was, became WHERE was.id IS NOT DISTINCT FROM became.id",
+                "INSERT INTO history SELECT id FROM was NATURAL LEFT JOIN became",
+                "INSERT INTO history SELECT total FROM was w WHERE EXISTS (SELECT FROM became b WHERE b.id = w.id)",
+                "INSERT INTO history SELECT total FROM was WHERE id IN (SELECT id FROM became WHERE total = 5)",
+                "WITH b AS (SELECT * FROM became) INSERT INTO history SELECT w.total FROM was w JOIN b USING (id)"
             })
     void triggerThatComparesEachRowWithItsFormerVersionRuns(String body) throws SQLException {
         createRelay();
         createTrigger("AFTER UPDATE ON orders REFERENCING OLD TABLE was NEW TABLE became", body);
 
         assertSameAsPlain("UPDATE orders SET total = 5 WHERE id > 10", "SELECT count(*), sum(amount) FROM history");
+    }
+
+    /** Regression: the job ended with 0, and the pairs whose rows were in different chunks were missing. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO history SELECT w.id FROM was w JOIN became b ON b.id = w.id + 1",
+                "INSERT INTO history SELECT w.id FROM was w JOIN became b USING (note)",
+                "INSERT INTO history SELECT w.id FROM was w, became b WHERE w.id = b.id OR w.total = b.total",
+                "INSERT INTO history SELECT w.id FROM was w CROSS JOIN became",
+                "INSERT INTO history SELECT w.id FROM was w JOIN tally t ON t.id = w.id JOIN became b ON b.total = t.n",
+                "INSERT INTO history SELECT id FROM was NATURAL JOIN (SELECT note FROM became) b",
+                "INSERT INTO history SELECT id FROM was w WHERE EXISTS (SELECT FROM became b WHERE b.id = w.id + 1)",
+                "INSERT INTO history SELECT id FROM was WHERE id + 1 IN (SELECT id FROM became)",
+                "INSERT INTO history SELECT (SELECT b.total FROM became b WHERE b.id = w.id + 1) FROM was w",
+                "WITH b AS (SELECT * FROM became) INSERT INTO history SELECT w.id FROM was w JOIN b ON b.id = w.id + 1"
+            })
+    void triggerThatPairsDifferentOldAndNewRowsNeedsTheFlag(String body) throws SQLException {
+        createRelay();
+        execute("CREATE TABLE tally (id INT UNIQUE, n INT)");
+        createTrigger("AFTER UPDATE ON orders REFERENCING OLD TABLE was NEW TABLE became", body);
+
+        assertThatThrownBy(() -> run("UPDATE orders SET total = 5 WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "--allow-triggers");
     }
 
     /** Regression: the job ended with 0, and the count after an early chunk stayed in the table. */

@@ -218,7 +218,7 @@ final class AddingTriggerCheck {
     }
 
     /** Whether a table is the source of a query or a join, other than to fetch the trigger's own row. */
-    private boolean queriesOtherRows(SqlTemplate sql, TableId table) {
+    boolean queriesOtherRows(SqlTemplate sql, TableId table) {
         return IntStream.range(0, sql.tokens.size()).anyMatch(i -> queriesOtherRows(sql, i, table));
     }
 

@@ -2,11 +2,9 @@ package dev.freno.change.plan.check;
 
 import dev.freno.change.catalog.Routine;
 import dev.freno.change.catalog.TableId;
-import dev.freno.change.plan.effects.Names;
 import dev.freno.change.plan.effects.SqlCode;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.SqlTokenizer;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -17,8 +15,14 @@ final class DynamicWrites {
     /** Matches the text {@code 'UPDATE %I SET …'}, but not the {@code 'UPDATE'} that a trigger compares with {@code TG_OP}. */
     private static final Pattern WRITING_SQL = Pattern.compile("(?i)\\b(INSERT|UPDATE|DELETE|MERGE)\\s");
 
-    private static final String AGGREGATE_BEFORE_TABLE =
-            "(?is)\\b(count|sum|avg|min|max|\\w+_agg)\\s*\\(.*\\b(FROM|JOIN)\\s+";
+    private static final String BEFORE_QUERIED_TABLE =
+            "(?i)(?<!DELETE\\s{1,99}|DISTINCT\\s{1,99})\\b(FROM|JOIN|USING)\\s+(ONLY\\s+)?(\\S*\\.)?\"?";
+
+    /** Matches a query of a placeholder of {@code format()}, or of a name that is appended to the text. */
+    private static final Pattern QUERY_OF_COMPUTED_TABLE =
+            Pattern.compile(BEFORE_QUERIED_TABLE + "(\\w*_)?(%(\\d+\\$)?[Is]|('|\\$\\w*\\$)$)");
+
+    private static final Pattern ROW_LOCK = Pattern.compile("(?i)\\bFOR\\s+UPDATE\\b");
 
     private final List<SqlTemplate> statements;
 
@@ -34,19 +38,20 @@ final class DynamicWrites {
         return statements.stream().anyMatch(statement -> hasLiteral(statement, WRITING_SQL));
     }
 
-    /** Whether the routine also computes a total of a table, in a text or in plain SQL. */
-    boolean mayStoreTotalOf(TableId table) {
-        return exist() && statements.stream().anyMatch(statement -> computesTotal(statement, table));
+    /** Returns the routine's statements; none if the routine has no {@code EXECUTE}. */
+    List<SqlTemplate> statements() {
+        return statements;
     }
 
-    private static boolean computesTotal(SqlTemplate statement, TableId table) {
+    /**
+     * Whether a text in a statement queries this table, or a table whose name is computed. With {@code FOR UPDATE}, the
+     * latter is taken for a counter that the trigger itself changes.
+     */
+    static boolean mayQueryInText(SqlTemplate statement, TableId table) {
         List<String> qualified = statement.of(table.name()).qualifiedNameAt(0);
-        String name = Names.normalize(qualified.get(qualified.size() - 1));
-        // The name can also replace a placeholder of format(), or be appended to the text.
-        Pattern total = Pattern.compile(AGGREGATE_BEFORE_TABLE + "([%']|(\\S+\\.)?\"?" + Pattern.quote(name) + "\\b)");
-        return total.matcher(statement.toString()).find()
-                && !Collections.disjoint(
-                        Names.findWords(statement.toString()), List.of(name, "tg_table_name", "tg_relid"));
+        String name = Pattern.quote(qualified.get(qualified.size() - 1));
+        return hasLiteral(statement, Pattern.compile(BEFORE_QUERIED_TABLE + name + "\\b"))
+                || (hasLiteral(statement, QUERY_OF_COMPUTED_TABLE) && !hasLiteral(statement, ROW_LOCK));
     }
 
     private static boolean hasLiteral(SqlTemplate statement, Pattern text) {

@@ -70,6 +70,7 @@ final class OverwritingTriggerCheck {
     private final ExpressionEffects code;
     private final Set<String> writingRoutines = new HashSet<>(STORING_FUNCTIONS);
     private final Set<String> aggregates = new HashSet<>();
+    private final boolean hasDynamicWrites;
 
     OverwritingTriggerCheck(
             Catalog catalog, JobEffects effects, SqlTokenizer syntax, AddingTriggerCheck queries, Routine trigger)
@@ -80,9 +81,15 @@ final class OverwritingTriggerCheck {
         this.queries = queries;
         this.trigger = trigger;
         this.code = ExpressionEffects.ofRoutine(catalog, syntax, trigger);
+        List<String> dynamicWriters = code.calledRoutines().stream()
+                .filter(routine -> new DynamicWrites(syntax, routine).exist())
+                .map(routine -> Names.normalize(routine.name()))
+                .toList();
+        this.hasDynamicWrites = !dynamicWriters.isEmpty();
+        writingRoutines.addAll(dynamicWriters);
         for (Routine routine : code.calledRoutines()) {
             SqlCode body = SqlCode.ofBody(syntax, routine.source());
-            if (body != null && !code.writingRoutines().isEmpty()) {
+            if (body != null && (hasDynamicWrites || !code.writingRoutines().isEmpty())) {
                 aggregates.addAll(queries.findAggregates(body));
                 if (routine.kind() == Routine.Kind.FUNCTION
                         && !ExpressionEffects.ofRoutine(catalog, syntax, routine)
@@ -95,17 +102,9 @@ final class OverwritingTriggerCheck {
     }
 
     void check() throws SQLException {
-        List<DynamicWrites> dynamic = code.calledRoutines().stream()
-                .map(routine -> new DynamicWrites(syntax, routine))
-                .toList();
-        if (trigger.firing().isPerStatement() && dynamic.stream().anyMatch(DynamicWrites::exist)) {
-            throw refusal("runs once for each statement, and writes with EXECUTE, which freno cannot analyse");
-        }
-        if (dynamic.stream().anyMatch(writes -> writes.mayStoreTotalOf(effects.table()))) {
-            throw refusal("writes a total of " + effects.table().displayName()
-                    + " with EXECUTE, so freno cannot tell where intermediate totals go");
-        }
-        if (code.writingRoutines().isEmpty()) {
+        if (hasDynamicWrites) {
+            refuseDynamicWrites();
+        } else if (code.writingRoutines().isEmpty()) {
             return;
         }
         if (trigger.firing().isBefore() && code.reads().stream().anyMatch(effects::statementChanges)) {
@@ -134,6 +133,20 @@ final class OverwritingTriggerCheck {
                 throw refusal("runs once for each statement, and what it writes depends on the number or size of"
                         + " the statements");
             }
+        }
+    }
+
+    /** freno cannot follow a value within a routine that has {@code EXECUTE}, so that routine must not see the chunks. */
+    private void refuseDynamicWrites() {
+        if (trigger.firing().isPerStatement()) {
+            throw refusal("runs once for each statement, and writes with EXECUTE, which freno cannot analyse");
+        }
+        if (code.calledRoutines().stream()
+                .flatMap(routine -> new DynamicWrites(syntax, routine).statements().stream())
+                .anyMatch(statement -> queries.queriesOtherRows(statement, effects.table())
+                        || DynamicWrites.mayQueryInText(statement, effects.table()))) {
+            throw refusal(
+                    "may read rows that later chunks change, and writes with EXECUTE, which freno cannot analyse");
         }
     }
 

@@ -552,6 +552,10 @@ abstract class PostgresTriggerContract extends EffectsContract {
             FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; EXECUTE 'INSERT INTO history VALUES ($1)' USING c; END
             FOR EACH ROW | DECLARE c INT; BEGIN EXECUTE concat('SELECT count(*) FROM ', TG_TABLE_NAME) INTO c; EXECUTE 'INSERT INTO history VALUES ($1)' USING c; END
             FOR EACH ROW | EXECUTE format('UPDATE tally SET n = greatest(n, (SELECT count(*) FROM %I))', TG_TABLE_NAME)
+            FOR EACH ROW | DECLARE t TEXT := concat('ord', 'ers'); BEGIN EXECUTE format('INSERT INTO history SELECT count(*) FROM %I', t); END
+            FOR EACH ROW | EXECUTE 'UPDATE tally SET flag = true WHERE EXISTS (SELECT FROM orders WHERE id > 10)'
+            FOR EACH ROW | EXECUTE format('INSERT INTO history SELECT id FROM %I WHERE id = $1 + 1', TG_TABLE_NAME) USING OLD.id
+            FOR EACH ROW | IF EXISTS (SELECT FROM orders WHERE id > 10) THEN EXECUTE 'UPDATE tally SET flag = true'; END IF
             FOR EACH ROW | PERFORM set_config('a.b', (SELECT count(*) FROM orders)::text, true); UPDATE tally SET n = greatest(n, current_setting('a.b')::int)
             FOR EACH ROW | DECLARE c INT := 0; BEGIN IF EXISTS (SELECT FROM orders WHERE id > 10) THEN c := 99; END IF; UPDATE tally SET n = greatest(n, c); END
             """)
@@ -568,12 +572,23 @@ abstract class PostgresTriggerContract extends EffectsContract {
             REFERENCING OLD TABLE gone | DELETE FROM tally USING gone WHERE tally.id + 10 = gone.id
             FOR EACH STATEMENT | EXECUTE 'NOTIFY changes'; UPDATE tally SET flag = true
             FOR EACH ROW | EXECUTE 'INSERT INTO history SELECT count(*) FROM history'
+            FOR EACH ROW | EXECUTE format('DELETE FROM %I WHERE id = $1', 'tally') USING OLD.id - 10
+            FOR EACH ROW | EXECUTE format('UPDATE %I SET n = 1 WHERE n IS DISTINCT FROM %L', 'tally', 1)
+            FOR EACH ROW | EXECUTE format('SELECT n FROM %I WHERE id = 1 FOR UPDATE', 'tally'); EXECUTE 'UPDATE tally SET n = n - 1'
             FOR EACH ROW | EXECUTE 'INSERT INTO history SELECT count(*) + length($2) FROM jsonb_each($1)' USING to_jsonb(OLD), TG_TABLE_NAME
             FOR EACH ROW | DECLARE c INT; BEGIN SELECT sum(id) INTO c FROM orders; IF c IS NULL THEN c := 0; END IF; UPDATE tally SET n = c; EXCEPTION WHEN OTHERS THEN NULL; END
             FOR EACH ROW | DECLARE k INT; BEGIN IF TG_OP = 'DELETE' THEN k := 1; ELSE k = 2; END IF; UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE id = k; END
             """)
     void triggerOfAKnownShapeRuns(String firing, String body) throws SQLException {
         triggerThatKeepsTheValuesOfItsChunkInPlaceRuns(firing, body);
+    }
+
+    @Test
+    void triggerThatPassesACountToAFunctionWithExecuteNeedsTheFlag() throws SQLException {
+        execute("CREATE FUNCTION store(v BIGINT) RETURNS VOID LANGUAGE plpgsql AS $$"
+                + " BEGIN EXECUTE 'INSERT INTO history VALUES ($1)' USING v; END $$");
+
+        triggerThatPassesOnAValueOfItsChunkNeedsTheFlag("FOR EACH ROW", "PERFORM store((SELECT count(*) FROM recent))");
     }
 
     /** Regression: the job ended with 0, although these queries give another result for each chunk than for all rows. */

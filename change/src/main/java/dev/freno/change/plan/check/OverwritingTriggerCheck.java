@@ -70,10 +70,16 @@ final class OverwritingTriggerCheck {
     private final ExpressionEffects code;
     private final Set<String> writingRoutines = new HashSet<>(STORING_FUNCTIONS);
     private final Set<String> aggregates = new HashSet<>();
-    private final boolean hasDynamicWrites;
+    private final boolean writes;
 
+    /** @param dynamicWriters the result of the {@link DynamicTriggerCheck} */
     OverwritingTriggerCheck(
-            Catalog catalog, JobEffects effects, SqlTokenizer syntax, AddingTriggerCheck queries, Routine trigger)
+            Catalog catalog,
+            JobEffects effects,
+            SqlTokenizer syntax,
+            AddingTriggerCheck queries,
+            Routine trigger,
+            Set<String> dynamicWriters)
             throws SQLException {
         this.catalog = catalog;
         this.effects = effects;
@@ -81,15 +87,11 @@ final class OverwritingTriggerCheck {
         this.queries = queries;
         this.trigger = trigger;
         this.code = ExpressionEffects.ofRoutine(catalog, syntax, trigger);
-        List<String> dynamicWriters = code.calledRoutines().stream()
-                .filter(routine -> new DynamicWrites(syntax, routine).exist())
-                .map(routine -> Names.normalize(routine.name()))
-                .toList();
-        this.hasDynamicWrites = !dynamicWriters.isEmpty();
+        this.writes = !dynamicWriters.isEmpty() || !code.writingRoutines().isEmpty();
         writingRoutines.addAll(dynamicWriters);
         for (Routine routine : code.calledRoutines()) {
             SqlCode body = SqlCode.ofBody(syntax, routine.source());
-            if (body != null && (hasDynamicWrites || !code.writingRoutines().isEmpty())) {
+            if (body != null && writes) {
                 aggregates.addAll(queries.findAggregates(body));
                 if (routine.kind() == Routine.Kind.FUNCTION
                         && !ExpressionEffects.ofRoutine(catalog, syntax, routine)
@@ -102,9 +104,7 @@ final class OverwritingTriggerCheck {
     }
 
     void check() throws SQLException {
-        if (hasDynamicWrites) {
-            refuseDynamicWrites();
-        } else if (code.writingRoutines().isEmpty()) {
+        if (!writes) {
             return;
         }
         if (trigger.firing().isBefore() && code.reads().stream().anyMatch(effects::statementChanges)) {
@@ -116,8 +116,8 @@ final class OverwritingTriggerCheck {
                 continue;
             }
             TriggerBody body = new TriggerBody(source, writingRoutines);
-            boolean writes = routine.equals(trigger) || writingRoutines.contains(Names.normalize(routine.name()));
-            String untraceable = writes && queries.seesChunks(trigger, code) ? body.findUntraceableStep() : "";
+            boolean isWriter = routine.equals(trigger) || writingRoutines.contains(Names.normalize(routine.name()));
+            String untraceable = isWriter && queries.seesChunks(trigger, code) ? body.findUntraceableStep() : "";
             if (!untraceable.isEmpty()) {
                 throw refusal("runs once for each statement or reads rows that the job changes, and has " + untraceable
                         + ", which freno cannot analyse");
@@ -133,20 +133,6 @@ final class OverwritingTriggerCheck {
                 throw refusal("runs once for each statement, and what it writes depends on the number or size of"
                         + " the statements");
             }
-        }
-    }
-
-    /** freno cannot follow a value within a routine that has {@code EXECUTE}, so that routine must not see the chunks. */
-    private void refuseDynamicWrites() {
-        if (trigger.firing().isPerStatement()) {
-            throw refusal("runs once for each statement, and writes with EXECUTE, which freno cannot analyse");
-        }
-        if (code.calledRoutines().stream()
-                .flatMap(routine -> new DynamicWrites(syntax, routine).statements().stream())
-                .anyMatch(statement -> queries.queriesOtherRows(statement, effects.table())
-                        || DynamicWrites.mayQueryInText(statement, effects.table()))) {
-            throw refusal(
-                    "may read rows that later chunks change, and writes with EXECUTE, which freno cannot analyse");
         }
     }
 

@@ -61,7 +61,9 @@ final class TriggerCheck {
             }
             if (syntax.isPostgres && trigger.kind() == Routine.Kind.OTHER_TRIGGER) {
                 additions.check(trigger);
-                new OverwritingTriggerCheck(catalog, effects, syntax, additions, trigger).check();
+                Set<String> dynamicWriters =
+                        new DynamicTriggerCheck(catalog, effects, syntax, additions).check(trigger);
+                new OverwritingTriggerCheck(catalog, effects, syntax, additions, trigger, dynamicWriters).check();
             }
         }
         if (syntax.isPostgres) {

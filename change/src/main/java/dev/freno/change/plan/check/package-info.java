@@ -32,6 +32,7 @@
  * <p>A PostgreSQL trigger that writes, and that runs once for each statement or reads what the job changes, sees the chunks.
  * {@code AddingTriggerCheck} and {@code OverwritingTriggerCheck} accept its writes if they add up over the chunks, or if the
  * last chunk corrects them. {@code TriggerRelayCheck} makes sure that no other statement or trigger observes them meanwhile.
+ * {@code DynamicTriggerCheck} refuses it if a routine with {@code EXECUTE} takes part.
  *
  * <h2>Rows in an order with ties</h2>
  *

@@ -548,6 +548,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
             REFERENCING OLD TABLE gone | IF NOT EXISTS (SELECT FROM gone WHERE id = 11) THEN DELETE FROM tally; END IF
             REFERENCING OLD TABLE gone | IF (SELECT count(*) FROM gone WHERE id = 11) = 0 THEN DELETE FROM tally; END IF
             FOR EACH STATEMENT | EXECUTE 'UPDATE tally SET n = n + 1'
+            FOR EACH STATEMENT | EXECUTE 'NOTIFY changes'; UPDATE tally SET n = n + 1
             FOR EACH ROW | EXECUTE 'INSERT INTO history SELECT count(*) FROM orders'
             FOR EACH ROW | DECLARE c INT; BEGIN SELECT count(*) INTO c FROM orders; EXECUTE 'INSERT INTO history VALUES ($1)' USING c; END
             FOR EACH ROW | DECLARE c INT; BEGIN EXECUTE concat('SELECT count(*) FROM ', TG_TABLE_NAME) INTO c; EXECUTE 'INSERT INTO history VALUES ($1)' USING c; END
@@ -570,17 +571,52 @@ abstract class PostgresTriggerContract extends EffectsContract {
             REFERENCING OLD TABLE gone | IF NOT EXISTS (SELECT FROM gone LIMIT 1) THEN RETURN NULL; END IF; UPDATE tally SET flag = true
             REFERENCING OLD TABLE gone | DELETE FROM history WHERE amount IN (SELECT id FROM gone); INSERT INTO history SELECT id FROM gone
             REFERENCING OLD TABLE gone | DELETE FROM tally USING gone WHERE tally.id + 10 = gone.id
-            FOR EACH STATEMENT | EXECUTE 'NOTIFY changes'; UPDATE tally SET flag = true
+            FOR EACH ROW | EXECUTE 'NOTIFY changes'; UPDATE tally SET flag = true
             FOR EACH ROW | EXECUTE 'INSERT INTO history SELECT count(*) FROM history'
             FOR EACH ROW | EXECUTE format('DELETE FROM %I WHERE id = $1', 'tally') USING OLD.id - 10
             FOR EACH ROW | EXECUTE format('UPDATE %I SET n = 1 WHERE n IS DISTINCT FROM %L', 'tally', 1)
-            FOR EACH ROW | EXECUTE format('SELECT n FROM %I WHERE id = 1 FOR UPDATE', 'tally'); EXECUTE 'UPDATE tally SET n = n - 1'
+            FOR EACH ROW | EXECUTE format('SELECT n FROM %I WHERE id = 1 FOR UPDATE', lower('TALLY')); EXECUTE 'UPDATE tally SET n = n - 1'
             FOR EACH ROW | EXECUTE 'INSERT INTO history SELECT count(*) + length($2) FROM jsonb_each($1)' USING to_jsonb(OLD), TG_TABLE_NAME
             FOR EACH ROW | DECLARE c INT; BEGIN SELECT sum(id) INTO c FROM orders; IF c IS NULL THEN c := 0; END IF; UPDATE tally SET n = c; EXCEPTION WHEN OTHERS THEN NULL; END
             FOR EACH ROW | DECLARE k INT; BEGIN IF TG_OP = 'DELETE' THEN k := 1; ELSE k = 2; END IF; UPDATE tally SET n = (SELECT count(*) FROM orders) WHERE id = k; END
             """)
     void triggerOfAKnownShapeRuns(String firing, String body) throws SQLException {
         triggerThatKeepsTheValuesOfItsChunkInPlaceRuns(firing, body);
+    }
+
+    /** Regression: the job ended with 0, and the trigger recorded the counts after early chunks. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DECLARE c INT; BEGIN EXECUTE format('SELECT count(*) FROM %I', TG_TABLE_NAME) INTO c; INSERT INTO history VALUES (c); END",
+                "EXECUTE 'INSERT INTO history VALUES ($1)' USING recount()",
+                "EXECUTE format('INSERT INTO %I SELECT count(*) FROM recent', 'history')",
+                "EXECUTE format('INSERT INTO history SELECT count(*) FROM (SELECT FROM %I FOR UPDATE) s', TG_TABLE_NAME)",
+                "EXECUTE format('INSERT INTO history SELECT count(*) FROM tally, %2$I.%1$I', TG_TABLE_NAME, TG_TABLE_SCHEMA)",
+                "EXECUTE E'INSERT INTO history SELECT count(*)\\nFROM ' || TG_RELID::regclass",
+                "EXECUTE 'INSERT INTO history SELECT count(*) FROM' || ' \"' || TG_TABLE_NAME || '\"'",
+                "EXECUTE $q$INSERT INTO history SELECT count(*) FROM $q$ || quote_ident(OLD.note)",
+                "EXECUTE replace('INSERT INTO ? SELECT count(*) FROM orders', '?', 'history')",
+                "DECLARE q TEXT := 'INSERT INTO history SELECT count(*)'; BEGIN q := q || ' FROM orders'; EXECUTE q; END",
+                "DECLARE q TEXT; BEGIN SELECT format('INSERT INTO history SELECT count(*) FROM %I', 'orders') INTO q; EXECUTE q; END"
+            })
+    void rowTriggerWhoseExecuteSeesTheChunksNeedsTheFlag(String body) throws SQLException {
+        triggerThatPassesOnAValueOfItsChunkNeedsTheFlag("FOR EACH ROW", body);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "EXECUTE format('INSERT INTO history SELECT count(*) FROM %I', 'tally')",
+                "EXECUTE format('INSERT INTO history SELECT count(*) FROM %I', TG_TABLE_NAME || '_log')",
+                "DECLARE t TEXT := TG_TABLE_NAME || '_log'; BEGIN EXECUTE 'INSERT INTO history SELECT count(*) FROM ' || t; END",
+                "EXECUTE 'INSERT INTO history VALUES (length($1))' USING 'Deleted from ' || TG_TABLE_NAME",
+                "EXECUTE format('INSERT INTO history SELECT count(*) + 1 FROM %I WHERE id = $1', TG_TABLE_NAME) USING OLD.id"
+            })
+    void rowTriggerWhoseExecuteCannotSeeTheChunksRuns(String body) throws SQLException {
+        execute("CREATE TABLE orders_log AS SELECT 1 AS id");
+
+        triggerThatKeepsTheValuesOfItsChunkInPlaceRuns("FOR EACH ROW", body);
     }
 
     @Test

@@ -1,0 +1,160 @@
+package dev.freno.change.plan.check;
+
+import static dev.freno.change.plan.check.EmbeddedAssignment.nameAt;
+
+import dev.freno.change.catalog.Catalog;
+import dev.freno.change.catalog.Routine;
+import dev.freno.change.catalog.TableId;
+import dev.freno.change.plan.effects.ExpressionEffects;
+import dev.freno.change.plan.effects.ExpressionEffects.IndirectRead;
+import dev.freno.change.plan.effects.JobEffects;
+import dev.freno.change.plan.effects.Names;
+import dev.freno.change.plan.effects.SqlCode;
+import dev.freno.change.sql.RefusedException;
+import dev.freno.change.sql.RefusedException.Reason;
+import dev.freno.change.syntax.DynamicSql;
+import dev.freno.change.syntax.SqlTemplate;
+import dev.freno.change.syntax.SqlTokenizer;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Refuses a writing PostgreSQL trigger if a routine with {@code EXECUTE} can see the chunks. The other checks cannot follow
+ * a value through such a routine.
+ */
+final class DynamicTriggerCheck {
+    /** Matches the text {@code 'UPDATE %I SET …'}, but not the {@code 'UPDATE'} that a trigger compares with {@code TG_OP}. */
+    private static final Pattern WRITING_SQL = Pattern.compile("(?i)\\b(INSERT|UPDATE|DELETE|MERGE)\\s");
+
+    private static final Pattern TRIGGER_TABLE = Pattern.compile("\"?\\b" + DynamicSql.TRIGGER_TABLE + "\\b\"?");
+    private static final Pattern BEFORE_DELETED_TABLE = Pattern.compile("(?i)\\bDELETE\\s+FROM\\b");
+
+    /**
+     * A routine that has {@code EXECUTE}.
+     *
+     * @param sql its source, followed by the SQL that it executes
+     */
+    private record DynamicRoutine(String name, SqlTemplate sql, ExpressionEffects calls, boolean writes) {}
+
+    private final Catalog catalog;
+    private final JobEffects effects;
+    private final SqlTokenizer syntax;
+    private final AddingTriggerCheck queries;
+
+    DynamicTriggerCheck(Catalog catalog, JobEffects effects, SqlTokenizer syntax, AddingTriggerCheck queries) {
+        this.catalog = catalog;
+        this.effects = effects;
+        this.syntax = syntax;
+        this.queries = queries;
+    }
+
+    /** Returns the lower-case names of the trigger's routines that have {@code EXECUTE} and write. */
+    Set<String> check(Routine trigger) throws SQLException {
+        ExpressionEffects code = ExpressionEffects.ofRoutine(catalog, syntax, trigger);
+        List<DynamicRoutine> routines = findDynamicRoutines(code);
+        Set<String> writers = routines.stream()
+                .filter(DynamicRoutine::writes)
+                .map(DynamicRoutine::name)
+                .collect(Collectors.toSet());
+        if (!writers.isEmpty() && trigger.firing().isPerStatement()) {
+            throw refusal(trigger, "runs once for each statement");
+        }
+        for (DynamicRoutine routine : routines) {
+            if ((!writers.isEmpty() || !code.writingRoutines().isEmpty()) && mayReadChangedRows(routine)) {
+                throw refusal(trigger, "may read rows that later chunks change");
+            }
+        }
+        return writers;
+    }
+
+    private static RefusedException refusal(Routine trigger, String cause) {
+        return new RefusedException(
+                Reason.NEEDS_ALL_ROWS,
+                "the trigger " + trigger.name() + " writes, " + cause + ", and has EXECUTE, which freno cannot analyse."
+                        + " In chunks, it may leave other values than with the plain statement");
+    }
+
+    private List<DynamicRoutine> findDynamicRoutines(ExpressionEffects trigger) throws SQLException {
+        List<DynamicRoutine> found = new ArrayList<>();
+        Set<Routine> visited = new HashSet<>();
+        Deque<Routine> pending = new ArrayDeque<>(trigger.calledRoutines());
+        while (!pending.isEmpty()) {
+            Routine routine = pending.pop();
+            SqlCode source = visited.add(routine) ? SqlCode.ofSource(syntax, routine.source()) : null;
+            if (source != null && source.sql().containsKeyword(Set.of("EXECUTE"))) {
+                SqlTemplate sql = withExecutedSql(source.sql());
+                ExpressionEffects calls = ExpressionEffects.ofCalls(catalog, sql);
+                boolean writes = !source.changes().isEmpty()
+                        || !calls.writingRoutines().isEmpty()
+                        || hasWritingText(source.sql());
+                found.add(new DynamicRoutine(Names.normalize(routine.name()), sql, calls, writes));
+                pending.addAll(calls.calledRoutines());
+            }
+        }
+        return found;
+    }
+
+    /** SQL that cannot be split into tokens counts as a query of the trigger's table. */
+    private SqlTemplate withExecutedSql(SqlTemplate source) {
+        List<String> name = source.of(effects.table().name()).qualifiedNameAt(0);
+        String table = '"' + name.get(name.size() - 1).replace("\"", "\"\"") + '"';
+        StringBuilder sql = new StringBuilder(source.toString());
+        for (String text : new DynamicSql(source).findTexts()) {
+            String resolved = TRIGGER_TABLE.matcher(text).replaceAll(Matcher.quoteReplacement(table));
+            sql.append("\n;").append(SqlCode.ofSource(syntax, resolved) == null ? "SELECT FROM " + table : resolved);
+        }
+        return source.of(sql.toString());
+    }
+
+    private static boolean hasWritingText(SqlTemplate source) {
+        return source.splitStatements().stream()
+                .filter(step -> !step.containsKeyword(Set.of("RAISE")))
+                .flatMap(step -> step.tokens.stream())
+                .anyMatch(token ->
+                        token.isLiteral() && WRITING_SQL.matcher(token.text()).find());
+    }
+
+    private boolean mayReadChangedRows(DynamicRoutine routine) throws SQLException {
+        ExpressionEffects named = ExpressionEffects.of(catalog, routine.sql());
+        Set<TableId> tables = new HashSet<>(Set.of(effects.table()));
+        named.reads().stream()
+                .filter(effects::statementChanges)
+                .map(IndirectRead::table)
+                .forEach(tables::add);
+        for (TableId view : named.viewDefinitions().keySet()) {
+            if (readsChangedRows(ExpressionEffects.behind(catalog, syntax, view))) {
+                tables.add(view);
+            }
+        }
+        String withoutDeletes =
+                BEFORE_DELETED_TABLE.matcher(routine.sql().toString()).replaceAll("DELETE");
+        return readsChangedRows(routine.calls())
+                || routine.sql().of(withoutDeletes).splitStatements().stream()
+                        .anyMatch(statement -> queriesUnknownTable(statement)
+                                || tables.stream().anyMatch(table -> queries.queriesOtherRows(statement, table)));
+    }
+
+    private boolean readsChangedRows(ExpressionEffects code) {
+        return code.reads().stream().anyMatch(effects::statementChanges);
+    }
+
+    /** A plain {@code SELECT … FOR UPDATE} is taken for the lock on a counter that the trigger itself changes. */
+    private static boolean queriesUnknownTable(SqlTemplate statement) {
+        boolean locksRows =
+                statement.isKeyword(0, Set.of("SELECT")) && statement.findKeyword(0, "FOR") < statement.tokens.size();
+        return !locksRows
+                && IntStream.range(0, statement.tokens.size())
+                        .filter(i -> nameAt(statement, i).equals(DynamicSql.UNKNOWN) && !statement.isQualifier(i))
+                        .map(i -> statement.isQualified(i) ? i - 3 : i - 1)
+                        .anyMatch(before -> statement.isKeyword(before, Set.of("FROM", "JOIN", "USING", "ONLY")));
+    }
+}

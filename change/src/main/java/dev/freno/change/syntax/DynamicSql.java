@@ -1,0 +1,175 @@
+package dev.freno.change.syntax;
+
+import dev.freno.change.syntax.SqlTokenizer.Token;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Reconstructs the SQL that a PL/pgSQL routine runs with {@code EXECUTE}, as far as the routine's source shows it.
+ * It follows literals, {@code ||}, {@code format()}, {@code concat()}, {@code quote_ident()} and assigned variables.
+ */
+public final class DynamicSql {
+    /** Stands for a part of the SQL that is known only at run time. */
+    public static final String UNKNOWN = "freno_unknown";
+
+    /** Stands for the name of the table whose trigger is running. */
+    public static final String TRIGGER_TABLE = "freno_trigger_table";
+
+    private static final Set<String> NAMES_OF_TRIGGER_TABLE = Set.of("TG_TABLE_NAME", "TG_RELNAME", "TG_RELID");
+    private static final Set<String> WORDS_BEFORE_ASSIGNMENT = Set.of("DECLARE", "BEGIN", "THEN", "ELSE", "LOOP");
+    private static final Pattern FORMAT_SPECIFIER = Pattern.compile("%(?:(\\d{1,2})\\$)?-?\\d*([IsL%])");
+    private static final Pattern PARAMETER = Pattern.compile("\\$(\\d{1,2})\\b");
+
+    private final List<SqlTemplate> steps;
+
+    /** The variables whose text is being computed, since an assignment can append to its own variable. */
+    private final Set<String> openVariables = new HashSet<>();
+
+    public DynamicSql(SqlTemplate source) {
+        this.steps = source.splitStatements();
+    }
+
+    /** Returns the text of each {@code EXECUTE}, with the expressions of {@code USING} in place of their parameters. */
+    public List<String> findTexts() {
+        List<String> texts = new ArrayList<>();
+        for (SqlTemplate step : steps) {
+            int execute = step.findKeyword(0, "EXECUTE");
+            if (execute < step.tokens.size()) {
+                String text = textOf(slice(step, execute + 1, step.findKeyword(execute, "INTO", "USING", "LOOP")));
+                int using = step.findKeyword(execute, "USING");
+                List<SqlTemplate> values = split(slice(step, using + 1, step.findKeyword(using, "INTO", "LOOP")), ",");
+                texts.add(PARAMETER.matcher(text).replaceAll(parameter -> {
+                    int index = Integer.parseInt(parameter.group(1)) - 1;
+                    return Matcher.quoteReplacement(
+                            index >= 0 && index < values.size()
+                                    ? values.get(index).toString()
+                                    : UNKNOWN);
+                }));
+            }
+        }
+        return texts;
+    }
+
+    private String textOf(SqlTemplate expression) {
+        return split(expression, "|").stream().map(this::textOfOperand).collect(Collectors.joining());
+    }
+
+    private String textOfOperand(SqlTemplate withCasts) {
+        SqlTemplate operand = split(withCasts, ":").stream().findFirst().orElse(withCasts);
+        int last = operand.tokens.size() - 1;
+        if (operand.tokens.stream().allMatch(token -> token.kind() == Token.Kind.TEXT)) {
+            return operand.tokens.stream().map(DynamicSql::contentOf).collect(Collectors.joining());
+        }
+        if (last == 0) {
+            return operand.isKeyword(0, NAMES_OF_TRIGGER_TABLE) ? TRIGGER_TABLE : textOfVariable(operand.toString());
+        }
+        int open = operand.tokenEquals(0, "(") ? 0 : 1;
+        if (!operand.tokenEquals(open, "(") || operand.findClosingParenthesis(open) != last) {
+            return textOfUnknown(operand);
+        }
+        List<String> arguments = split(slice(operand, open + 1, last), ",").stream()
+                .map(this::textOf)
+                .toList();
+        if (operand.tokenEquals(0, "FORMAT") && !arguments.isEmpty()) {
+            return format(arguments);
+        }
+        boolean keepsText = open == 0 || operand.isKeyword(0, Set.of("CONCAT", "QUOTE_IDENT"));
+        return keepsText ? String.join("", arguments) : textOfUnknown(operand);
+    }
+
+    /** Keeps the queries among the literals, as those in the branches of a {@code CASE}. */
+    private static String textOfUnknown(SqlTemplate operand) {
+        return operand.tokens.stream()
+                .filter(token -> token.kind() == Token.Kind.TEXT && token.text().matches("(?is).*\\b(FROM|JOIN)\\s.*"))
+                .map(token -> " " + contentOf(token) + " " + UNKNOWN)
+                .collect(Collectors.joining("", UNKNOWN, ""));
+    }
+
+    /** Lists the texts of all assignments, since any of them can have run. */
+    private String textOfVariable(String variable) {
+        String name = variable.toUpperCase(Locale.ROOT);
+        if (!openVariables.add(name)) {
+            return "";
+        }
+        List<String> texts = steps.stream()
+                .flatMap(step -> IntStream.range(0, step.tokens.size())
+                        .filter(i -> step.tokens.get(i).group() < 0 && step.isKeyword(i, Set.of(name)))
+                        .mapToObj(i -> findAssignedValue(step, i)))
+                .filter(value -> !value.tokens.isEmpty())
+                .map(this::textOf)
+                .toList();
+        openVariables.remove(name);
+        return texts.isEmpty() ? UNKNOWN : String.join(" , ", texts);
+    }
+
+    /** Returns no tokens if this place does not assign the variable. */
+    private static SqlTemplate findAssignedValue(SqlTemplate step, int variable) {
+        if (step.tokenEquals(variable - 1, "INTO")) {
+            int select = step.findKeyword(0, "SELECT");
+            return select < variable - 2 ? slice(step, select + 1, variable - 1) : step.of(UNKNOWN);
+        }
+        int end = step.tokens.size();
+        boolean beginsStatement = variable == 0 || step.isKeyword(variable - 1, WORDS_BEFORE_ASSIGNMENT);
+        int sign = IntStream.range(variable, end)
+                .filter(i -> beginsStatement && (step.tokenEquals(i, "=") || step.tokenEquals(i, "DEFAULT")))
+                .findFirst()
+                .orElse(end);
+        return slice(step, sign + 1, end);
+    }
+
+    /** @param arguments the pattern, and then the values */
+    private static String format(List<String> arguments) {
+        StringBuilder text = new StringBuilder();
+        Matcher specifier = FORMAT_SPECIFIER.matcher(arguments.get(0));
+        int position = 0;
+        while (specifier.find()) {
+            String value = "%";
+            if (!specifier.group(2).equals("%")) {
+                position = specifier.group(1) == null ? position + 1 : Integer.parseInt(specifier.group(1));
+                boolean isSql = !specifier.group(2).equals("L") && position < arguments.size();
+                value = isSql ? arguments.get(position) : UNKNOWN;
+            }
+            specifier.appendReplacement(text, Matcher.quoteReplacement(value));
+        }
+        return specifier.appendTail(text).toString();
+    }
+
+    private static String contentOf(Token literal) {
+        String text = literal.text();
+        if (text.startsWith("$")) {
+            int tagLength = text.indexOf('$', 1) + 1;
+            return text.substring(tagLength, text.length() - tagLength);
+        }
+        String content = text.substring(text.indexOf('\'') + 1, text.length() - 1);
+        return (text.startsWith("'")
+                        ? content
+                        : content.replaceAll("\\\\[nrt]", " ").replace("\\'", "''"))
+                .replace("''", "'");
+    }
+
+    /** Splits at a sign outside of parentheses, and drops empty parts, so that a doubled sign counts once. */
+    private static List<SqlTemplate> split(SqlTemplate sql, String sign) {
+        List<SqlTemplate> parts = new ArrayList<>();
+        int start = 0;
+        for (int i = 0; i <= sql.tokens.size(); i++) {
+            if (i == sql.tokens.size() || (sql.tokens.get(i).group() < 0 && sql.tokenEquals(i, sign))) {
+                if (start < i) {
+                    parts.add(slice(sql, start, i));
+                }
+                start = i + 1;
+            }
+        }
+        return parts;
+    }
+
+    private static SqlTemplate slice(SqlTemplate sql, int from, int to) {
+        return sql.of(from < to ? sql.textOfTokenRange(from, to) : "");
+    }
+}

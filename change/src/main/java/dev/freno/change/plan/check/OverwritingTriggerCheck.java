@@ -128,6 +128,12 @@ final class OverwritingTriggerCheck {
                             "writes depending on rows of " + read.table().displayName() + " that later chunks change");
                 }
             }
+            if (findUsesOfChangedRows(body).stream()
+                    .filter(body::affectsWrite)
+                    .anyMatch(use -> queries.findTransitionQueries(use.query().sql(), trigger)
+                            .pairsDifferentRows())) {
+                throw refusal("joins its transition tables without comparing each column of the job's key directly");
+            }
             if (trigger.firing().isPerStatement()
                     && (buildsOnOwnResult(source, body) || usesTotalOfChunk(body) || !usesChangedRowsOneByOne(body))) {
                 throw refusal("runs once for each statement, and what it writes depends on the number or size of"
@@ -397,11 +403,15 @@ final class OverwritingTriggerCheck {
 
     /** Whether each row of a transition table has the same effect whichever other rows are in its chunk. */
     private boolean usesChangedRowsOneByOne(TriggerBody body) {
-        List<Use> uses = body.follow(use -> trigger.firing().transitionTables().contains(nameAt(use.sql(), use.token()))
-                && !use.sql().isQualifier(use.token()));
+        List<Use> uses = findUsesOfChangedRows(body);
         return uses.stream()
                 .filter(body::affectsWrite)
                 .allMatch(use -> isUseOfSingleRows(use, body) && !body.followsDeleteWithout(use, uses));
+    }
+
+    private List<Use> findUsesOfChangedRows(TriggerBody body) {
+        return body.follow(use -> trigger.firing().transitionTables().contains(nameAt(use.sql(), use.token()))
+                && !use.sql().isQualifier(use.token()));
     }
 
     /** Accepts a test for a row, a total, a loop over the rows, a list of keys, and the rows that a change reads. */

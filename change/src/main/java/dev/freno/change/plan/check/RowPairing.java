@@ -19,12 +19,13 @@ import java.util.stream.Stream;
  * @param qualifiers the names under which the query knows the transition tables
  */
 record RowPairing(Set<String> key, List<String> qualifiers) {
-    private static final Pattern QUALIFIERS_AND_SPACES = Pattern.compile("[\\w\"]+\\s*\\.|\\s");
+    /** Qualifiers, casts to text, quotes and spaces. */
+    private static final Pattern IRRELEVANT_TEXT = Pattern.compile("(?iU)[\\w\"]+\\s*\\.|::text\\b|[\"\\s]");
 
-    /** Matches {@code o.id = n.id} and {@code (o.a, o.b) = (n.a, n.b)}, without the qualifiers and spaces. */
-    private static final Pattern SAME_COLUMNS = Pattern.compile("\\(*([\\w\",()]+)(=|isnotdistinctfrom)\\1\\)*");
+    /** Matches {@code o.id = n.id} and {@code (o.a, o.b) = (n.a, n.b)}, without the irrelevant text. */
+    private static final Pattern SAME_COLUMNS = Pattern.compile("(?U)\\(*([\\w,()]+)(=|isnotdistinctfrom)\\1\\)*");
 
-    private static final Pattern COLUMNS_BEFORE_IN = Pattern.compile("\\(*([\\w\",()]+?)\\)?(not)?in\\(.*");
+    private static final Pattern COLUMNS_BEFORE_IN = Pattern.compile("(?U)[\\w,()]+?(in|=any)\\(select.*");
 
     /** Whether the joins and the condition of a query require equal keys. */
     boolean hasEqualKeys(RowSelection query) {
@@ -72,7 +73,7 @@ record RowPairing(Set<String> key, List<String> qualifiers) {
     }
 
     private static boolean matches(Pattern shape, Expression term) {
-        String text = QUALIFIERS_AND_SPACES.matcher(term.text()).replaceAll("");
+        String text = IRRELEVANT_TEXT.matcher(term.text()).replaceAll("");
         return shape.matcher(text.toLowerCase(Locale.ROOT)).matches();
     }
 }

@@ -91,15 +91,17 @@ final class TransitionQueries {
                 .anyMatch(operand -> keepsDuplicates ? !hasSource(operand) : !selectsKey(operand));
     }
 
-    /** Whether a query relates different changed rows, or searches a transition table for a row that another chunk can have. */
+    /** Whether a transition table is joined with itself, or searched for a row that another chunk can have. */
     boolean needsOtherChunks() {
-        return findAll(RowSelection.class)
-                        .anyMatch(
-                                query -> joinsSourceWithItself(query) || pairsDifferentRows(query) || isAntiJoin(query))
+        return findAll(RowSelection.class).anyMatch(query -> joinsSourceWithItself(query) || isAntiJoin(query))
                 || findAll(SetOperation.class).anyMatch(this::subtractsSource);
     }
 
     /** Finds old and new rows that are joined or looked up by anything but their key. Totals may be joined by their groups. */
+    boolean pairsDifferentRows() {
+        return findAll(RowSelection.class).anyMatch(this::pairsDifferentRows);
+    }
+
     private boolean pairsDifferentRows(RowSelection query) {
         List<Factor> sources = query.factors().stream().filter(this::hasSource).toList();
         if (sources.stream().allMatch(this::isTotal)) {

@@ -684,6 +684,8 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "INSERT INTO history SELECT w.total FROM was w JOIN became b ON (b.id = w.id) AND b.total <> w.total",
                 "INSERT INTO history SELECT was.total FROM was, became WHERE was.id IS NOT DISTINCT FROM became.id",
                 "INSERT INTO history SELECT id FROM was NATURAL LEFT JOIN became",
+                "INSERT INTO history SELECT w.total FROM was w JOIN became b ON w.\"id\"::text = b.id::text",
+                "INSERT INTO history SELECT total FROM was WHERE id = ANY (SELECT id FROM became)",
                 "INSERT INTO history SELECT total FROM was w WHERE EXISTS (SELECT FROM became b WHERE b.id = w.id)",
                 "INSERT INTO history SELECT total FROM was WHERE id IN (SELECT id FROM became WHERE total = 5)",
                 "WITH b AS (SELECT * FROM became) INSERT INTO history SELECT w.total FROM was w JOIN b USING (id)"
@@ -716,7 +718,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
         createTrigger("AFTER UPDATE ON orders REFERENCING OLD TABLE was NEW TABLE became", body);
 
         assertThatThrownBy(() -> run("UPDATE orders SET total = 5 WHERE id > 10"))
-                .hasMessageContainingAll("the trigger watch", "--allow-triggers");
+                .hasMessageContainingAll("the trigger watch joins its transition tables", "--allow-triggers");
     }
 
     /** Regression: the job ended with 0, and the count after an early chunk stayed in the table. */

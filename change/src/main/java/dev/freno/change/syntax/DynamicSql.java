@@ -118,7 +118,8 @@ public final class DynamicSql {
         int end = step.tokens.size();
         boolean beginsStatement = variable == 0 || step.isKeyword(variable - 1, WORDS_BEFORE_ASSIGNMENT);
         int sign = IntStream.range(variable, end)
-                .filter(i -> beginsStatement && (step.tokenEquals(i, "=") || step.tokenEquals(i, "DEFAULT")))
+                .filter(i -> beginsStatement && step.tokens.get(i).group() < 0)
+                .filter(i -> step.tokenEquals(i, "=") || step.tokenEquals(i, "DEFAULT"))
                 .findFirst()
                 .orElse(end);
         return slice(step, sign + 1, end);

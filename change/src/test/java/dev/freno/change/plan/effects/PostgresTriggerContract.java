@@ -610,6 +610,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "EXECUTE format('INSERT INTO history SELECT count(*) FROM %I', 'tally')",
                 "EXECUTE format('INSERT INTO history SELECT count(*) FROM %I', TG_TABLE_NAME || '_log')",
                 "DECLARE t TEXT := TG_TABLE_NAME || '_log'; BEGIN EXECUTE 'INSERT INTO history SELECT count(*) FROM ' || t; END",
+                "DECLARE t TEXT := 'history'; u TEXT; BEGIN u := CASE WHEN true THEN t ELSE concat(1 = 1) END; EXECUTE format('INSERT INTO %I VALUES (1)', t); END",
                 "EXECUTE 'INSERT INTO history VALUES (length($1))' USING 'Deleted from ' || TG_TABLE_NAME",
                 "EXECUTE format('INSERT INTO history SELECT count(*) + 1 FROM %I WHERE id = $1', TG_TABLE_NAME) USING OLD.id"
             })

@@ -26,8 +26,14 @@ public final class DynamicSql {
     private static final Set<String> WORDS_BEFORE_ASSIGNMENT = Set.of("DECLARE", "BEGIN", "THEN", "ELSE", "LOOP");
     private static final Pattern FORMAT_SPECIFIER = Pattern.compile("%(?:(\\d{1,2})\\$)?-?\\d*([IsL%])");
     private static final Pattern PARAMETER = Pattern.compile("\\$(\\d{1,2})\\b");
+    private static final Pattern SQL_VERB = Pattern.compile("(?i)\\b(SELECT|INSERT|UPDATE|DELETE|MERGE)\\s");
+
+    /** Beyond this number, variables count as unknown. Each further one can multiply the length of a text. */
+    private static final int MAX_FOLLOWED_VARIABLES = 1000;
 
     private final List<SqlTemplate> steps;
+    private final Set<String> followedLiterals = new HashSet<>();
+    private int followedVariables;
 
     /** The variables whose text is being computed, since an assignment can append to its own variable. */
     private final Set<String> openVariables = new HashSet<>();
@@ -36,25 +42,47 @@ public final class DynamicSql {
         this.steps = source.splitStatements();
     }
 
-    /** Returns the text of each {@code EXECUTE}, with the expressions of {@code USING} in place of their parameters. */
+    /**
+     * Returns the text of each {@code EXECUTE}. SQL that may get there in another way, as through {@code replace()}, follows
+     * in pieces.
+     */
     public List<String> findTexts() {
         List<String> texts = new ArrayList<>();
         for (SqlTemplate step : steps) {
-            int execute = step.findKeyword(0, "EXECUTE");
-            if (execute < step.tokens.size()) {
-                String text = textOf(slice(step, execute + 1, step.findKeyword(execute, "INTO", "USING", "LOOP")));
-                int using = step.findKeyword(execute, "USING");
-                List<SqlTemplate> values = split(slice(step, using + 1, step.findKeyword(using, "INTO", "LOOP")), ",");
-                texts.add(PARAMETER.matcher(text).replaceAll(parameter -> {
-                    int index = Integer.parseInt(parameter.group(1)) - 1;
-                    return Matcher.quoteReplacement(
-                            index >= 0 && index < values.size()
-                                    ? values.get(index).toString()
-                                    : UNKNOWN);
-                }));
+            for (int execute = step.findKeyword(0, "EXECUTE");
+                    execute < step.tokens.size();
+                    execute = step.findKeyword(execute + 1, "EXECUTE")) {
+                texts.add(textOfCommand(slice(step, execute + 1, step.findKeyword(execute, "LOOP"))));
             }
         }
+        steps.forEach(step -> texts.addAll(findOtherPieces(step)));
         return texts;
+    }
+
+    /** Puts the expressions of {@code USING} in place of their parameters. */
+    private String textOfCommand(SqlTemplate command) {
+        String text = textOf(slice(command, 0, command.findKeyword(0, "INTO", "USING")));
+        int using = command.findKeyword(0, "USING");
+        List<SqlTemplate> values = split(slice(command, using + 1, command.findKeyword(using, "INTO")), ",");
+        return PARAMETER.matcher(text).replaceAll(parameter -> {
+            int index = Integer.parseInt(parameter.group(1)) - 1;
+            return Matcher.quoteReplacement(
+                    index >= 0 && index < values.size() ? values.get(index).toString() : "NULL");
+        });
+    }
+
+    private List<String> findOtherPieces(SqlTemplate step) {
+        int end = step.findKeyword(step.findKeyword(0, "EXECUTE"), "USING");
+        List<String> literals = step.tokens.subList(0, end).stream()
+                .filter(token -> token.kind() == Token.Kind.TEXT)
+                .map(DynamicSql::contentOf)
+                .toList();
+        boolean buildsSql =
+                !step.containsKeyword(Set.of("RAISE")) && literals.stream().anyMatch(SQL_VERB.asPredicate());
+        return literals.stream()
+                .filter(literal -> buildsSql && !followedLiterals.contains(literal))
+                .map(literal -> format(List.of(literal)) + " " + UNKNOWN)
+                .toList();
     }
 
     private String textOf(SqlTemplate expression) {
@@ -65,36 +93,33 @@ public final class DynamicSql {
         SqlTemplate operand = split(withCasts, ":").stream().findFirst().orElse(withCasts);
         int last = operand.tokens.size() - 1;
         if (operand.tokens.stream().allMatch(token -> token.kind() == Token.Kind.TEXT)) {
-            return operand.tokens.stream().map(DynamicSql::contentOf).collect(Collectors.joining());
+            List<String> literals =
+                    operand.tokens.stream().map(DynamicSql::contentOf).toList();
+            followedLiterals.addAll(literals);
+            return String.join("", literals);
         }
         if (last == 0) {
             return operand.isKeyword(0, NAMES_OF_TRIGGER_TABLE) ? TRIGGER_TABLE : textOfVariable(operand.toString());
         }
         int open = operand.tokenEquals(0, "(") ? 0 : 1;
-        if (!operand.tokenEquals(open, "(") || operand.findClosingParenthesis(open) != last) {
-            return textOfUnknown(operand);
+        boolean isFollowed = open == 0 || operand.isKeyword(0, Set.of("FORMAT", "CONCAT", "QUOTE_IDENT"));
+        if (!isFollowed || !operand.tokenEquals(open, "(") || operand.findClosingParenthesis(open) != last) {
+            return UNKNOWN;
         }
         List<String> arguments = split(slice(operand, open + 1, last), ",").stream()
                 .map(this::textOf)
                 .toList();
-        if (operand.tokenEquals(0, "FORMAT") && !arguments.isEmpty()) {
-            return format(arguments);
-        }
-        boolean keepsText = open == 0 || operand.isKeyword(0, Set.of("CONCAT", "QUOTE_IDENT"));
-        return keepsText ? String.join("", arguments) : textOfUnknown(operand);
-    }
-
-    /** Keeps the queries among the literals, as those in the branches of a {@code CASE}. */
-    private static String textOfUnknown(SqlTemplate operand) {
-        return operand.tokens.stream()
-                .filter(token -> token.kind() == Token.Kind.TEXT && token.text().matches("(?is).*\\b(FROM|JOIN)\\s.*"))
-                .map(token -> " " + contentOf(token) + " " + UNKNOWN)
-                .collect(Collectors.joining("", UNKNOWN, ""));
+        return operand.tokenEquals(0, "FORMAT") && !arguments.isEmpty()
+                ? format(arguments)
+                : String.join("", arguments);
     }
 
     /** Lists the texts of all assignments, since any of them can have run. */
     private String textOfVariable(String variable) {
         String name = variable.toUpperCase(Locale.ROOT);
+        if (++followedVariables > MAX_FOLLOWED_VARIABLES) {
+            return UNKNOWN;
+        }
         if (!openVariables.add(name)) {
             return "";
         }
@@ -111,9 +136,8 @@ public final class DynamicSql {
 
     /** Returns no tokens if this place does not assign the variable. */
     private static SqlTemplate findAssignedValue(SqlTemplate step, int variable) {
-        if (step.tokenEquals(variable - 1, "INTO")) {
-            int select = step.findKeyword(0, "SELECT");
-            return select < variable - 2 ? slice(step, select + 1, variable - 1) : step.of(UNKNOWN);
+        if (step.isKeyword(variable - 1, Set.of("INTO", "STRICT"))) {
+            return step.of(UNKNOWN);
         }
         int end = step.tokens.size();
         boolean beginsStatement = variable == 0 || step.isKeyword(variable - 1, WORDS_BEFORE_ASSIGNMENT);
@@ -134,8 +158,9 @@ public final class DynamicSql {
             String value = "%";
             if (!specifier.group(2).equals("%")) {
                 position = specifier.group(1) == null ? position + 1 : Integer.parseInt(specifier.group(1));
-                boolean isSql = !specifier.group(2).equals("L") && position < arguments.size();
-                value = isSql ? arguments.get(position) : UNKNOWN;
+                value = specifier.group(2).equals("L")
+                        ? "NULL"
+                        : position < arguments.size() ? arguments.get(position) : UNKNOWN;
             }
             specifier.appendReplacement(text, Matcher.quoteReplacement(value));
         }
@@ -155,12 +180,15 @@ public final class DynamicSql {
                 .replace("''", "'");
     }
 
-    /** Splits at a sign outside of parentheses, and drops empty parts, so that a doubled sign counts once. */
+    /** Splits at a sign outside of parentheses and brackets, and drops empty parts, so that a doubled sign counts once. */
     private static List<SqlTemplate> split(SqlTemplate sql, String sign) {
         List<SqlTemplate> parts = new ArrayList<>();
         int start = 0;
+        int brackets = 0;
         for (int i = 0; i <= sql.tokens.size(); i++) {
-            if (i == sql.tokens.size() || (sql.tokens.get(i).group() < 0 && sql.tokenEquals(i, sign))) {
+            brackets += sql.tokenEquals(i, "[") ? 1 : sql.tokenEquals(i, "]") ? -1 : 0;
+            if (i == sql.tokens.size()
+                    || (brackets == 0 && sql.tokens.get(i).group() < 0 && sql.tokenEquals(i, sign))) {
                 if (start < i) {
                     parts.add(slice(sql, start, i));
                 }

@@ -1,7 +1,5 @@
 package dev.freno.change.plan.check;
 
-import static dev.freno.change.plan.check.EmbeddedAssignment.nameAt;
-
 import dev.freno.change.catalog.Catalog;
 import dev.freno.change.catalog.Routine;
 import dev.freno.change.catalog.TableId;
@@ -36,6 +34,8 @@ final class DynamicTriggerCheck {
     private static final Pattern WRITING_SQL = Pattern.compile("(?i)\\b(INSERT|UPDATE|DELETE|MERGE)\\s");
 
     private static final Pattern TRIGGER_TABLE = Pattern.compile("\"?\\b" + DynamicSql.TRIGGER_TABLE + "\\b\"?");
+    private static final Pattern UNKNOWN_SCHEMA = Pattern.compile("\"?\\b" + DynamicSql.UNKNOWN + "\"?\\.");
+    private static final Pattern BEFORE_QUERIED_TABLE = Pattern.compile("(?i)\\b(FROM|JOIN)\\b[\\s,]*");
     private static final Pattern BEFORE_DELETED_TABLE = Pattern.compile("(?i)\\bDELETE\\s+FROM\\b");
 
     /**
@@ -103,16 +103,30 @@ final class DynamicTriggerCheck {
         return found;
     }
 
-    /** SQL that cannot be split into tokens counts as a query of the trigger's table. */
+    /** The job's table and its schema stand in for the trigger's table and for an unknown schema. */
     private SqlTemplate withExecutedSql(SqlTemplate source) {
         List<String> name = source.of(effects.table().name()).qualifiedNameAt(0);
-        String table = '"' + name.get(name.size() - 1).replace("\"", "\"\"") + '"';
+        String table = name.get(name.size() - 1);
+        String schema = name.size() > 1 ? quote(name.get(0)) + "." : "";
         StringBuilder sql = new StringBuilder(source.toString());
         for (String text : new DynamicSql(source).findTexts()) {
-            String resolved = TRIGGER_TABLE.matcher(text).replaceAll(Matcher.quoteReplacement(table));
-            sql.append("\n;").append(SqlCode.ofSource(syntax, resolved) == null ? "SELECT FROM " + table : resolved);
+            String resolved = TRIGGER_TABLE
+                    .matcher(UNKNOWN_SCHEMA.matcher(text).replaceAll(Matcher.quoteReplacement(schema)))
+                    .replaceAll(Matcher.quoteReplacement(quote(table)))
+                    .replace(DynamicSql.TRIGGER_TABLE, table);
+            // The pieces of a variable's text are separated by commas.
+            Matcher tables = BEFORE_QUERIED_TABLE.matcher(resolved);
+            if (SqlCode.ofSource(syntax, resolved) != null) {
+                sql.append("\n;").append(tables.replaceAll("$1 "));
+            } else if (tables.find()) {
+                sql.append("\n;SELECT FROM ").append(DynamicSql.UNKNOWN);
+            }
         }
         return source.of(sql.toString());
+    }
+
+    private static String quote(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
     }
 
     private static boolean hasWritingText(SqlTemplate source) {
@@ -153,8 +167,14 @@ final class DynamicTriggerCheck {
                 statement.isKeyword(0, Set.of("SELECT")) && statement.findKeyword(0, "FOR") < statement.tokens.size();
         return !locksRows
                 && IntStream.range(0, statement.tokens.size())
-                        .filter(i -> nameAt(statement, i).equals(DynamicSql.UNKNOWN) && !statement.isQualifier(i))
-                        .map(i -> statement.isQualified(i) ? i - 3 : i - 1)
-                        .anyMatch(before -> statement.isKeyword(before, Set.of("FROM", "JOIN", "USING", "ONLY")));
+                        .filter(i -> statement.isKeyword(i, Set.of("FROM", "JOIN", "USING", "ONLY")))
+                        .anyMatch(i -> isUnknownName(statement, i + 1));
+    }
+
+    /** A sign in place of a name begins a placeholder of the trigger's own, such as {@code <table>}. */
+    private static boolean isUnknownName(SqlTemplate sql, int token) {
+        return token < sql.tokens.size()
+                && (sql.tokens.get(token).text().matches("[<{\\[:@#?%]")
+                        || sql.qualifiedNameAt(token).stream().anyMatch(part -> part.contains(DynamicSql.UNKNOWN)));
     }
 }

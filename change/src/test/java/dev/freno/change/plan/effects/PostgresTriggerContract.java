@@ -596,11 +596,20 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "EXECUTE E'INSERT INTO history SELECT count(*)\\nFROM ' || TG_RELID::regclass",
                 "EXECUTE 'INSERT INTO history SELECT count(*) FROM' || ' \"' || TG_TABLE_NAME || '\"'",
                 "EXECUTE $q$INSERT INTO history SELECT count(*) FROM $q$ || quote_ident(OLD.note)",
+                "EXECUTE format('INSERT INTO history SELECT count(*) FROM %I.recent', TG_TABLE_SCHEMA)",
+                "EXECUTE format('INSERT INTO history SELECT count(*) FROM %I', TG_TABLE_NAME || '_open')",
+                "EXECUTE 'INSERT INTO history SELECT count(*) FROM ' || lower('ORDER') || 's'",
+                "DECLARE q TEXT := 'INSERT INTO history SELECT count(*) FROM '; BEGIN q := q || lower('ORDERS'); EXECUTE q; END",
+                "DECLARE q TEXT; BEGIN SELECT INTO STRICT q format('INSERT INTO history SELECT count(*) FROM %I', TG_TABLE_NAME); EXECUTE q; END",
+                "DECLARE q TEXT := 'INSERT INTO history SELECT count(*) FROM <t>'; BEGIN EXECUTE replace(q, '<t>', TG_TABLE_NAME); END",
+                "DECLARE r RECORD; BEGIN FOR r IN EXECUTE 'SELECT $1' USING 1 LOOP EXECUTE 'INSERT INTO history SELECT count(*) FROM ' || TG_TABLE_NAME; END LOOP; END",
                 "EXECUTE replace('INSERT INTO ? SELECT count(*) FROM orders', '?', 'history')",
                 "DECLARE q TEXT := 'INSERT INTO history SELECT count(*)'; BEGIN q := q || ' FROM orders'; EXECUTE q; END",
                 "DECLARE q TEXT; BEGIN SELECT format('INSERT INTO history SELECT count(*) FROM %I', 'orders') INTO q; EXECUTE q; END"
             })
     void rowTriggerWhoseExecuteSeesTheChunksNeedsTheFlag(String body) throws SQLException {
+        execute("CREATE VIEW orders_open AS SELECT id FROM orders");
+
         triggerThatPassesOnAValueOfItsChunkNeedsTheFlag("FOR EACH ROW", body);
     }
 
@@ -611,6 +620,10 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "EXECUTE format('INSERT INTO history SELECT count(*) FROM %I', TG_TABLE_NAME || '_log')",
                 "DECLARE t TEXT := TG_TABLE_NAME || '_log'; BEGIN EXECUTE 'INSERT INTO history SELECT count(*) FROM ' || t; END",
                 "DECLARE t TEXT := 'history'; u TEXT; BEGIN u := CASE WHEN true THEN t ELSE concat(1 = 1) END; EXECUTE format('INSERT INTO %I VALUES (1)', t); END",
+                "DECLARE q TEXT := 'INSERT INTO history VALUES ('; BEGIN IF OLD.id > 50 THEN q := q || '1)'; ELSE q := q || '2)'; END IF; EXECUTE q; END",
+                "DECLARE q TEXT := 'INSERT INTO history SELECT count(*) FROM '; BEGIN q := q || 'tally'; EXECUTE q; END",
+                "EXECUTE format('INSERT INTO history SELECT length(%L) FROM %I', ARRAY[1, 2], 'tally')",
+                "EXECUTE format('INSERT INTO history SELECT extract(year FROM %L::date)', '2020-01-01')",
                 "EXECUTE 'INSERT INTO history VALUES (length($1))' USING 'Deleted from ' || TG_TABLE_NAME",
                 "EXECUTE format('INSERT INTO history SELECT count(*) + 1 FROM %I WHERE id = $1', TG_TABLE_NAME) USING OLD.id"
             })
@@ -618,6 +631,20 @@ abstract class PostgresTriggerContract extends EffectsContract {
         execute("CREATE TABLE orders_log AS SELECT 1 AS id");
 
         triggerThatKeepsTheValuesOfItsChunkInPlaceRuns("FOR EACH ROW", body);
+    }
+
+    /** Regression: the planning did not end, because each variable tripled the text. */
+    @Test
+    void triggerThatBuildsItsSqlThroughManyVariablesRuns() throws SQLException {
+        StringBuilder variables = new StringBuilder("DECLARE v0 TEXT := '1';");
+        StringBuilder steps = new StringBuilder();
+        for (int i = 1; i <= 30; i++) {
+            variables.append(" v%d TEXT;".formatted(i));
+            steps.append(" v%d := v%d;".formatted(i, i - 1).repeat(3));
+        }
+
+        triggerThatKeepsTheValuesOfItsChunkInPlaceRuns(
+                "FOR EACH ROW", variables + " BEGIN" + steps + " EXECUTE 'INSERT INTO history SELECT ' || v30; END");
     }
 
     @Test

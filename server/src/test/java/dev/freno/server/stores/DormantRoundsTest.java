@@ -401,6 +401,39 @@ class DormantRoundsTest {
         assertThat(store.events).isEmpty();
     }
 
+    /** Regression: a replica's answer that arrived after the round blamed the primary, whose probes had paused. */
+    @Test
+    void answerAfterTheEndOfARoundDoesNotBlameThePrimary() {
+        setup.lag = ServerSettings.LagMethod.TO_COME;
+        setup.probe = new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, Duration.ofSeconds(10));
+        start();
+        store.world = () -> {
+            primary.position = new WalPosition("cluster", 1, store.now / MILLI);
+            replica.position = primary.position;
+        };
+        runRound();
+        long lateNanos = store.now + PAUSE.toNanos() + 500 * MILLI;
+        boolean[] isAnswerLate = {false};
+        store.store.setHostDiscovery(new StoreDiscovery() {
+            @Override
+            public boolean wasCurrentAt(long nanos) {
+                return isAnswerLate[0];
+            }
+        });
+        replica.duringStatusQuery = () -> {
+            if (store.now > lateNanos) {
+                isAnswerLate[0] = true;
+                store.advanceTime(Duration.ofSeconds(3));
+            }
+        };
+
+        runRound();
+
+        assertThat(isAnswerLate[0]).isTrue();
+        assertThat(reportedVerdict().reason()).isEqualTo(CheckReason.OK);
+        assertThat(store.events).isEmpty();
+    }
+
     /** Regression: {@code explain} said that the job must wait for a count of sessions. */
     @Test
     void lastRoundKeepsTheCountOfSessionsForACapacity() {

@@ -99,6 +99,7 @@ class ScriptedServer {
     ProbeResult.SessionResult sessions = new ProbeResult.UncountedSessions("access denied");
     int sessionCounts;
     Runnable duringSessionCount = () -> {};
+    Runnable duringStatusQuery = () -> {};
     Runnable duringPositionQuery = () -> {};
     int cpuQueries;
     Runnable duringCpuQuery = () -> {};
@@ -168,6 +169,7 @@ class ScriptedServer {
             @Override
             public ServerStatus readReplicationState() throws ServerException {
                 recordRequestOrFail("look");
+                duringStatusQuery.run();
                 if (answersWithErrors) {
                     return ServerStatus.ofError(id, ProbeFailureKind.QUERY, SHUTDOWN)
                             .withHostName(machine);

@@ -379,7 +379,7 @@ public record ReplicationLag(StoreConfig config, ProbedServers servers, StoreSch
                 config.databaseMetrics().get(metric).threshold(),
                 schedule.plan(nowNanos).positionNanos(),
                 awaitedPositionsSinceNanos(primaries),
-                schedule.isRoundAfterPauseRunning());
+                schedule.isDormantOrWaking());
     }
 
     /** A round does not wait for the position of a primary to which it has already failed to connect. */

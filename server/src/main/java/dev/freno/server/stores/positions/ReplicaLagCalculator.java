@@ -140,10 +140,10 @@ public final class ReplicaLagCalculator {
      * @param threshold the metric's threshold in seconds; a lag below it need not be exact
      * @param sampleNanos the present interval of the primaries' position probes
      * @param lastProbeAllNanos when all servers were last scheduled for an immediate probe
-     * @param isRoundAfterPause whether a round of a dormant or waking store is running, which ends with the first readings
+     * @param isProbedInRounds whether the store is dormant or waking, so that a reading stands until the next round
      */
     public record MeasurementContext(
-            long nowNanos, double threshold, long sampleNanos, long lastProbeAllNanos, boolean isRoundAfterPause) {
+            long nowNanos, double threshold, long sampleNanos, long lastProbeAllNanos, boolean isProbedInRounds) {
         /**
          * Returns whether to wait for a pending position probe. The position that was sampled at the given time is old,
          * and would make a replica look behind.
@@ -257,8 +257,8 @@ public final class ReplicaLagCalculator {
                     context.nowNanos() - clock.newestSampleNanos() > POSITION_OVERDUE_NANOS + context.sampleNanos();
             Failure primaryFailure = isOverdue ? explainMissingPosition.apply(primary) : null;
             if (isOverdue && primaryFailure == null) {
-                if (context.isRoundAfterPause()) {
-                    return null; // the round waits until the primary's probe answers or fails
+                if (context.isProbedInRounds()) {
+                    return null; // only a failed probe of the primary is worth reporting for that long
                 }
                 primaryFailure = unresponsivePrimaryFailure(primary, replica);
             }

@@ -286,6 +286,10 @@ public final class StoreSchedule {
         return round != null && round.cause() != ProbeRounds.Cause.LOW_THRESHOLD;
     }
 
+    public boolean isDormantOrWaking() {
+        return rounds.isDormantOrWaking();
+    }
+
     public boolean isRoundAfterPauseRunning() {
         return rounds.isRoundAfterPauseRunning();
     }

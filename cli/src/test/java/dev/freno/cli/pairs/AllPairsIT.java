@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 @Tag("mysql")
+@Tag("pairs")
 @NeedsProgram({Program.HAPROXY, Program.PYTHON})
 @Execution(ExecutionMode.CONCURRENT)
 class AllPairsIT {

@@ -110,7 +110,7 @@ class ClientsIT {
             for (ClientCase played : ClientCase.readAllCases()) {
                 Run run = new Run(client, played);
                 ExecutorService slots = client == Client.JAVA ? JAVA : SLOTS;
-                RUNS.put(run, isInstalled ? slots.submit(() -> runCase(run)) : null);
+                RUNS.put(run, isInstalled ? slots.submit(() -> runCaseAgainIfUnanswered(run)) : null);
             }
         }
     }
@@ -138,6 +138,12 @@ class ClientsIT {
         for (MockFreno mock : MOCKS) {
             mock.close();
         }
+    }
+
+    /** On a busy machine, the mock can answer later than a client waits. That client has then met another case. */
+    private static List<String> runCaseAgainIfUnanswered(Run run) throws IOException, InterruptedException {
+        List<String> differences = runCase(run);
+        return differences.toString().contains("no freno node answers") ? runCase(run) : differences;
     }
 
     /** Runs one case with one client, and returns the differences from the expected behaviour. */

@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -27,6 +29,7 @@ class StoppedJobsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MARIADB", "POSTGRESQL"})
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void jobStoppedUnderAnEarlierReleaseResumesAndChangesEachRowOnce(ServerProduct product) throws Exception {
         try (TwinDatabases databases = TwinDatabases.start(product)) {
             for (String release : List.of(

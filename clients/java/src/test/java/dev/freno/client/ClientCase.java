@@ -86,6 +86,13 @@ record ClientCase(int line, Map<String, String> cells) {
         return cells.getOrDefault("answer", MockFreno.PERMISSION);
     }
 
+    /** Returns whether the mock is meant to give no complete answer in time. */
+    boolean scriptsAnOutage() {
+        return Set.of("nothing", "not HTTP", "half a permission", "a late permission", "a permission, byte by byte")
+                        .contains(initialResponse())
+                || cells.getOrDefault("says", "").contains("no freno node answers");
+    }
+
     /** Lists how a job's outcome, requests and output differ from this case; empty if the job behaved as expected. */
     List<String> findDifferences(String job, MockFreno mock, String text) {
         List<String> differences = new ArrayList<>();

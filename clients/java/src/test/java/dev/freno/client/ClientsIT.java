@@ -143,7 +143,8 @@ class ClientsIT {
     /** On a busy machine, the mock can answer later than a client waits. That client has then met another case. */
     private static List<String> runCaseAgainIfUnanswered(Run run) throws IOException, InterruptedException {
         List<String> differences = runCase(run);
-        return differences.toString().contains("no freno node answers") ? runCase(run) : differences;
+        boolean wasUnanswered = differences.toString().contains("no freno node answers");
+        return wasUnanswered && !run.played.scriptsAnOutage() ? runCase(run) : differences;
     }
 
     /** Runs one case with one client, and returns the differences from the expected behaviour. */

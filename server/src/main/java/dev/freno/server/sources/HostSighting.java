@@ -18,7 +18,7 @@ public record HostSighting(State state, Set<String> lineage) {
         UNKNOWN,
         /** The server has no replication source, and is not the source of another host. */
         DETACHED,
-        /** The server takes part in replication, or the store's metrics do not depend on that. */
+        /** The server takes part in replication or is a former PostgreSQL primary, or the store's metrics do not depend on that. */
         MEASURED
     }
 

@@ -11,6 +11,7 @@ import dev.freno.server.stores.check.StoreReadings;
 import dev.freno.server.topology.ServerStatus;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,22 @@ public record HostSightings(ProbedServers servers, StoreReadings readings) {
                 || status.prefersReportedLag()
                 || (status.timeline() != null && !status.isPostgresPrimary())
                 || servers.roles().upstreamServers().contains(host);
-        return new HostSighting(takesPartInReplication ? State.MEASURED : State.DETACHED, findLineage(status));
+        return new HostSighting(
+                takesPartInReplication || isReplacedByPromotion(status) ? State.MEASURED : State.DETACHED,
+                findLineage(status));
+    }
+
+    /**
+     * Returns whether another PostgreSQL server of the cluster is on a later timeline. A former primary that still runs accepts
+     * writes, which are lost. In contrast, a standby that was promoted to be a separate copy has the latest timeline.
+     */
+    private boolean isReplacedByPromotion(ServerStatus status) {
+        ServerStatus.Timeline own = status.timeline();
+        return own != null
+                && servers.probedServers().values().stream()
+                        .flatMap(other -> Stream.ofNullable(other.replicationStatus()))
+                        .flatMap(other -> Stream.ofNullable(other.timeline()))
+                        .anyMatch(other -> other.cluster().equals(own.cluster()) && other.number() > own.number());
     }
 
     private static State classifyConnectionFailure(Failure failure) {

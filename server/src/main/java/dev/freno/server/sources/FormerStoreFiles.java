@@ -131,7 +131,8 @@ public final class FormerStoreFiles {
                 .toList();
     }
 
-    private boolean isOfFormerStore(Path file, String suffix) {
+    /** Returns whether a file has this suffix, and the name of no configured store. */
+    public boolean isOfFormerStore(Path file, String suffix) {
         String fileName = String.valueOf(file.getFileName());
         return fileName.endsWith(suffix)
                 && !configuredNames.contains(fileName.substring(0, fileName.length() - suffix.length()));

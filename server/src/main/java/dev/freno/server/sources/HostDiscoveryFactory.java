@@ -11,6 +11,7 @@ import dev.freno.server.net.fetch.HttpFetcher;
 import dev.freno.server.sources.HaProxyDiscovery.HaProxyStatsFetcher;
 import dev.freno.server.sources.replication.DiscoveryLogin;
 import dev.freno.server.sources.replication.KnownClusterFile;
+import dev.freno.server.sources.replication.KnownServersDirectory;
 import dev.freno.server.sources.replication.ReplicationDiscovery;
 import dev.freno.server.sources.replication.SavedStandbys;
 import io.vertx.core.Vertx;
@@ -35,7 +36,7 @@ public final class HostDiscoveryFactory implements AutoCloseable {
     private final TimeSource moments;
     private final HttpFetcher fetcher;
     private final ConnectionBudget connections;
-    private final @Nullable Path knownServersDirectory;
+    private final KnownServersDirectory knownServersDirectory;
     private final FormerStoreFiles formerStores;
     private final StoreRenamings renamings;
     private final Supplier<Rules> rules;
@@ -89,7 +90,7 @@ public final class HostDiscoveryFactory implements AutoCloseable {
             Supplier<Rules> rules) {
         this.formerStores = formerStores;
         this.renamings = new StoreRenamings(knownServersDirectory);
-        this.knownServersDirectory = knownServersDirectory;
+        this.knownServersDirectory = new KnownServersDirectory(knownServersDirectory, formerStores);
         this.rules = rules;
         this.connections = connections;
         this.moments = moments;
@@ -148,16 +149,14 @@ public final class HostDiscoveryFactory implements AutoCloseable {
 
     private HostDiscoverySource createReplicationDiscovery(HostDiscoverySettings.Replication settings) {
         KnownClusterFile file = knownClusters.computeIfAbsent(
-                Objects.requireNonNull(settings.store()).key(),
-                store -> new KnownClusterFile(knownServersDirectory, store, formerStores));
+                Objects.requireNonNull(settings.store()).key(), knownServersDirectory::openFile);
         return new ReplicationDiscovery(settings, file, rules, connections, moments);
     }
 
     /** Returns the standbys of one PostgreSQL cluster for a starting store without seeds. The standbys outlast reloads. */
     public SavedStandbys savedStandbysOf(StoreKey store, String systemId) {
         SavedStandbys standbys = savedStandbys.computeIfAbsent(
-                systemId + " " + store,
-                _ -> new SavedStandbys(knownServersDirectory, store, systemId, formerStores, rules));
+                systemId + " " + store, _ -> new SavedStandbys(knownServersDirectory, store, systemId, rules));
         standbys.recordStoreStart();
         return standbys;
     }

@@ -108,6 +108,38 @@ public record KnownStandbys(
                 : this;
     }
 
+    /**
+     * Returns the standbys of two stores. One of them may list a host that the other expects as a standby, so only their common
+     * exclusions have been carried out. A list from another cluster or timeline adds no standbys.
+     */
+    public KnownStandbys mergeWith(KnownStandbys other) {
+        Set<String> common = new HashSet<>(exclusions);
+        common.retainAll(other.exclusions);
+        return systemIdAndTimeline.equals(other.systemIdAndTimeline)
+                ? withNamesOf(other).withExclusions(common)
+                : this;
+    }
+
+    /**
+     * Adds the standbys that another store has seen at this store's present primary. The slots and subscriptions remain
+     * this store's own, because the other store may watch their clients in another way.
+     */
+    public KnownStandbys withStandbysOfOtherStore(KnownStandbys other) {
+        String timeline = other.systemIdAndTimeline;
+        KnownStandbys own = switchToCluster(timeline.substring(0, timeline.indexOf('/') + 1));
+        return own.systemIdAndTimeline.compareTo(timeline) >= 0
+                ? own.mergeWith(other.withSubscriptions(Map.of()))
+                : new KnownStandbys(
+                        timeline,
+                        other.names,
+                        own.usedSlots,
+                        own.ofPreviousCluster,
+                        own.subscriptions,
+                        other.exclusions,
+                        own.running,
+                        other.lastConnections);
+    }
+
     /** Returns these standbys after {@code forget-host}. A forgotten slot stops being evidence of a standby. */
     public KnownStandbys withoutForgotten(SkippedHost command, String store) {
         Set<InstanceKey> remaining = new HashSet<>(names);

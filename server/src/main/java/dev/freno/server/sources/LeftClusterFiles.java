@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class LeftClusterFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LeftClusterFiles.class);
 
-    private static final String SUFFIX = ".left";
+    public static final String SUFFIX = ".left";
 
     private LeftClusterFiles() {}
 

@@ -347,6 +347,69 @@ class DiscoveryPostgresIT {
         }
     }
 
+    /** Regression: each store knew only the standbys that it had seen itself, so the changed one got 200. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storeThatChangesBetweenAListAndSeedsStillExpectsAStoppedStandby(boolean beginsWithList) {
+        try (PostgresCluster cluster = startCluster(1)) {
+            String list = storeWithList("app", cluster.primary());
+            String seeds = SeededNode.postgresStores(cluster.primary().address());
+            try (SeededNode node = SeededNode.startAlone(directory, beginsWithList ? list : seeds)) {
+                node.awaitHost("standby.standby0");
+            }
+            cluster.standby(0).stop();
+            awaitWalSenders(cluster, 0);
+            try (SeededNode node = SeededNode.startAlone(directory, beginsWithList ? seeds : list)) {
+                node.expectRefusalWithoutAny200("standby.standby0");
+                node.run("forget-host", "standby.standby0");
+                node.awaitAllowed();
+                node.restart();
+                node.awaitAllowed();
+            }
+        }
+    }
+
+    /** Regression: the store with the list got 200, although the node had a file with the stopped standby. */
+    @Test
+    void storeWithAListThatIsAddedForAClusterThatAnotherStoreHasLeftExpectsItsStoppedStandby() {
+        try (PostgresCluster cluster = startCluster(1);
+                PostgresCluster other = startCluster(0)) {
+            try (SeededNode node = SeededNode.startAlone(directory, storeWithList("app", cluster.primary()))) {
+                node.awaitHost("standby.standby0");
+            }
+            cluster.standby(0).stop();
+            awaitWalSenders(cluster, 0);
+            try (SeededNode node = SeededNode.startAlone(directory, storeWithList("app", other.primary()))) {
+                node.awaitAllowed();
+            }
+            String stores =
+                    "{\"PostgreSQL\": {\"User\": \"watcher\", \"Password\": \"secret\", \"Clusters\": {%s, %s}}}"
+                            .formatted(
+                                    LocalNode.clusterJson(
+                                            "added", "", cluster.primary().address()),
+                                    LocalNode.clusterJson(
+                                            "app", "", other.primary().address()));
+            try (SeededNode node = SeededNode.startAlone(directory, stores)) {
+                node.expectRefusalWithoutAny200("standby.standby0");
+            }
+        }
+    }
+
+    @Test
+    void storeForAPromotedCopyExpectsNoStandbyOfTheOriginal() {
+        try (PostgresCluster cluster = startCluster(2)) {
+            try (SeededNode node = SeededNode.startAlone(directory, storeWithList("app", cluster.primary()))) {
+                node.awaitHost("standby.standby1");
+            }
+            cluster.standby(0).execute("select pg_promote()");
+            try (SeededNode node =
+                    SeededNode.ofPostgres(directory, cluster.standby(0).address())) {
+                node.awaitAllowed();
+                assertThat(node.hasHost("standby.standby1")).isFalse();
+            }
+        }
+    }
+
     /** Regression: the new store copied from the first one that the slot was explained, but not the standby that explained it. */
     @Test
     void newStoreIsHeldByTheSlotOfAStoppedStandbyThatAnotherStoreNames() {

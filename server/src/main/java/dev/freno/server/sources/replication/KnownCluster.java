@@ -5,6 +5,7 @@ import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.topology.ServerIdentity;
 import dev.freno.server.topology.ServerMatcher;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * All that the discovery of one store keeps across a restart.
  *
- * @param seeds the seeds from which the servers were found
+ * @param seeds the seeds from which the servers were found. {@link SavedStandbys} has no servers, and keeps its primary here
  * @param forgotten the addresses that an operator has retired, each with the server that was there
  * @param superseded the unreachable servers that seem to have moved or to belong to a former cluster. They hold no jobs,
  *     but count again as soon as one answers at its address
@@ -47,6 +48,45 @@ record KnownCluster(
 
     boolean hasAddress(InstanceKey address) {
         return seeds.contains(address) || servers.stream().anyMatch(server -> server.hasAddress(address));
+    }
+
+    Set<InstanceKey> listAddresses() {
+        Set<InstanceKey> addresses = new HashSet<>(seeds);
+        servers.forEach(server -> addresses.add(server.address()));
+        servers.forEach(server -> addresses.addAll(server.aliases()));
+        return addresses;
+    }
+
+    /** Returns the primaries to which discovery has logged in. In a pair or a ring, each server has a source, and counts. */
+    List<KnownServer> findPrimaries() {
+        boolean isRing = servers.stream().allMatch(KnownServer::isReplica);
+        return servers.stream()
+                .filter(server -> server.identity().isKnown() && (isRing || !server.isReplica()))
+                .toList();
+    }
+
+    /** Returns whether a MySQL or MariaDB primary is one of these. An address must match, too, because a copy has the same ids. */
+    boolean sharesMySqlPrimaryWith(KnownCluster found) {
+        return !Collections.disjoint(listAddresses(), found.listAddresses())
+                && findPrimaries().stream()
+                        .anyMatch(own -> found.findPrimaries().stream()
+                                .anyMatch(other -> ServerMatcher.isRestartOf(own.identity(), other.identity())));
+    }
+
+    /** Returns whether these standbys were seen at a primary. Clusters from one base backup share their system identifier. */
+    boolean hasPostgresPrimary(String systemId, InstanceKey address) {
+        return standbys.systemIdAndTimeline().startsWith(systemId + "/")
+                && (servers.isEmpty()
+                        ? seeds.contains(address)
+                        : servers.stream().anyMatch(server -> !server.isReplica() && server.hasAddress(address)));
+    }
+
+    /** Adds the servers that another store knows at the same primary, except those that are retired in this store. */
+    KnownCluster withServersOfOtherStore(KnownCluster other) {
+        List<KnownServer> wanted = other.servers.stream()
+                .filter(server -> !forgotten.containsKey(server.address()))
+                .toList();
+        return withServersOf(new KnownCluster(seeds, wanted, Map.of(), Map.of(), Set.of(), KnownStandbys.NONE));
     }
 
     /** Returns whether discovery has never logged in to a server, as at a store's first start. */
@@ -186,6 +226,10 @@ record KnownCluster(
         Set<String> commands = new HashSet<>(appliedCommands);
         commands.addAll(ownCommands);
         return new KnownCluster(seeds, servers, forgotten, superseded, commands, standbys.withoutUsedSlots());
+    }
+
+    KnownCluster withSeeds(List<InstanceKey> latest) {
+        return new KnownCluster(latest, servers, forgotten, superseded, appliedCommands, standbys);
     }
 
     KnownCluster withStandbys(KnownStandbys latest) {

@@ -40,10 +40,10 @@ public final class KnownClusterFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownClusterFile.class);
 
-    private static final String SUFFIX = ".json";
+    private static final String SUFFIX = KnownServersDirectory.SUFFIX;
 
+    private final KnownServersDirectory directory;
     private final @Nullable Path file;
-    private final FormerStoreFiles formerStores;
 
     /** When the file was last saved before this instance was created; 0 if it did not exist. */
     private final long savedAtStartMillis;
@@ -52,15 +52,17 @@ public final class KnownClusterFile {
     private @Nullable String writeFailure;
     private boolean isFirstWrite = true;
     private boolean isStopped;
+    private volatile boolean hasReadOtherStores;
 
     /** @param directory the directory of the files of all stores; null to keep nothing across a restart */
     public KnownClusterFile(@Nullable Path directory, StoreKey store) {
-        this(directory, store, new FormerStoreFiles());
+        var own = new KnownServersDirectory(directory, new FormerStoreFiles());
+        this(own, own.findFile(store));
     }
 
-    public KnownClusterFile(@Nullable Path directory, StoreKey store, FormerStoreFiles formerStores) {
-        this.file = directory == null ? null : directory.resolve(AtomicFiles.toFileName(store.toString()) + SUFFIX);
-        this.formerStores = formerStores;
+    KnownClusterFile(KnownServersDirectory directory, @Nullable Path file) {
+        this.directory = directory;
+        this.file = file;
         this.savedAtStartMillis = file == null ? 0 : file.toFile().lastModified();
     }
 
@@ -98,6 +100,7 @@ public final class KnownClusterFile {
             try {
                 keepCopyIfClusterIsLeft(file, latest);
                 AtomicFiles.write(file, encode(latest));
+                directory.recordContent(file, latest);
                 if (!hasChanged && savedAtStartMillis > 0) {
                     // Other nodes adopt the servers of a file that is newer than their own.
                     Files.setLastModifiedTime(file, FileTime.fromMillis(savedAtStartMillis));
@@ -134,6 +137,17 @@ public final class KnownClusterFile {
                     KnownCluster left = decode(content);
                     return matches.test(left) ? left : null;
                 });
+    }
+
+    /** Returns whether the store had no file, and has not called {@link #findOtherStores} yet. */
+    boolean isNew() {
+        return !wasSaved() && !hasReadOtherStores;
+    }
+
+    /** Calls {@link KnownServersDirectory#findOtherStores} for this store. Blocks. */
+    List<KnownCluster> findOtherStores(String systemId, Set<InstanceKey> addresses, Predicate<KnownCluster> matches) {
+        hasReadOtherStores = true;
+        return file == null ? List.of() : directory.findOtherStores(file, systemId, addresses, matches);
     }
 
     /**
@@ -200,7 +214,7 @@ public final class KnownClusterFile {
     synchronized void adoptFormerFiles(
             FormerStoreFiles.Decoder<KnownCluster> decoder, FormerStoreFiles.Adopter<KnownCluster> adopter) {
         if (file != null && !isStopped) {
-            formerStores.adopt(file, SUFFIX, decoder, adopter);
+            directory.formerStores().adopt(file, SUFFIX, decoder, adopter);
         }
     }
 

@@ -151,6 +151,13 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
             standbys.set(recalled.standbys());
             outcome = runRound(recalled, renewals);
         }
+        List<KnownCluster> otherStores = findOtherStores(before, outcome.cluster());
+        if (!otherStores.isEmpty()) {
+            otherStores.forEach(
+                    other -> standbys.updateAndGet(known -> known.withStandbysOfOtherStore(other.standbys())));
+            outcome = runRound(
+                    otherStores.stream().reduce(outcome.cluster(), KnownCluster::withServersOfOtherStore), renewals);
+        }
         cluster = outcome.cluster();
         published = outcome.cluster();
         return toDiscoveredHosts(outcome.result(), outcome.retired(), outcome.expired(), file.write(outcome.cluster()));
@@ -161,13 +168,32 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
      * null. Only that copy has the replicas that are disconnected now.
      */
     private @Nullable KnownCluster findLeftCluster(KnownCluster before, KnownCluster found) {
-        boolean mayBeNew = before.isBlank() || !before.seeds().equals(settings.seeds());
-        if (!mayBeNew || found.isBlank() || before.isContinuedBy(found) || before.hasStandbysOf(found)) {
+        if (!hasMetNewCluster(before, found)) {
             return null;
         }
         // PostgreSQL has a system identifier. Unrelated MariaDB clusters often agree in all but their host names.
         return file.findLeftCluster(left ->
                 left.isFoundAgainIn(found, isMySql() ? ServerMatcher::isRestartOf : ServerMatcher::isSameCluster));
+    }
+
+    private boolean hasMetNewCluster(KnownCluster before, KnownCluster found) {
+        boolean mayBeNew = before.isBlank() || !before.seeds().equals(settings.seeds());
+        return mayBeNew && !found.isBlank() && !before.isContinuedBy(found) && !before.hasStandbysOf(found);
+    }
+
+    /** If the store has just met its primary for the first time, returns what other stores of this node know about it. */
+    private List<KnownCluster> findOtherStores(KnownCluster before, KnownCluster found) {
+        boolean isFirstMeeting = file.isNew() || before.findPrimaries().isEmpty() || hasMetNewCluster(before, found);
+        if (!isFirstMeeting || found.findPrimaries().isEmpty()) {
+            return List.of();
+        }
+        if (isMySql()) {
+            return file.findOtherStores("", found.listAddresses(), other -> other.sharesMySqlPrimaryWith(found));
+        }
+        KnownServer primary = found.findPrimaries().getFirst();
+        String systemId = primary.identity().serverId();
+        return file.findOtherStores(
+                systemId, Set.of(primary.address()), other -> other.hasPostgresPrimary(systemId, primary.address()));
     }
 
     private boolean isMySql() {

@@ -2,14 +2,13 @@ package dev.freno.server.sources.replication;
 
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
+import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.json.JsonFields;
 import dev.freno.server.json.JsonWritable;
-import dev.freno.server.sources.FormerStoreFiles;
 import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.sources.SharedServers;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,22 +39,13 @@ public final class SavedStandbys implements SharedServers {
     /** The result of the last probe for other nodes, whose requests must not wait for a write; null before that probe. */
     private volatile @Nullable KnownCluster published;
 
-    /** @param knownServersDirectory null to keep nothing across a restart */
-    public SavedStandbys(
-            @Nullable Path knownServersDirectory,
-            StoreKey store,
-            String systemId,
-            FormerStoreFiles formerStores,
-            Supplier<Rules> rules) {
+    /** Where the store has last probed the primary; null before the first probe. Other stores recognize the cluster by it. */
+    private @Nullable InstanceKey primary;
 
+    public SavedStandbys(KnownServersDirectory directory, StoreKey store, String systemId, Supplier<Rules> rules) {
         this.store = store;
         this.systemId = systemId;
-        this.file = new KnownClusterFile(
-                knownServersDirectory == null
-                        ? null
-                        : knownServersDirectory.resolve("standbys-" + systemId.replaceAll("\\W", "")),
-                store,
-                formerStores);
+        this.file = directory.openStandbysFile(store, systemId);
         this.rules = rules;
     }
 
@@ -84,6 +74,18 @@ public final class SavedStandbys implements SharedServers {
         return standbys;
     }
 
+    /** Like {@link #load}, before a probe of the primary. A new store also gets the standbys that other stores have seen there. */
+    public synchronized AtomicReference<KnownStandbys> loadForPrimary(InstanceKey address, long nowMillis)
+            throws IOException {
+        primary = address;
+        AtomicReference<KnownStandbys> loaded = load(nowMillis);
+        if (file.isNew()) {
+            file.findOtherStores(systemId, Set.of(address), other -> other.hasPostgresPrimary(systemId, address))
+                    .forEach(other -> loaded.updateAndGet(known -> known.withStandbysOfOtherStore(other.standbys())));
+        }
+        return loaded;
+    }
+
     /** Makes the next {@link #load} look for the files of former stores, as is needed after a reload. */
     public void recordStoreStart() {
         isStarting = true;
@@ -97,20 +99,14 @@ public final class SavedStandbys implements SharedServers {
         return file.write(all) == null;
     }
 
-    /**
-     * Combines the files of two former stores of this cluster, since either may be the former name of this store. One of them may
-     * have listed a host that the other expects as a standby, so only their common exclusions have been carried out.
-     */
+    /** Combines the files of two former stores of this cluster, since either may be the former name of this store. */
     private static KnownCluster merge(KnownCluster newer, KnownCluster older) {
         if (!newer.standbys().systemIdAndTimeline().equals(older.standbys().systemIdAndTimeline())) {
             return newer;
         }
-        Set<String> exclusions = new HashSet<>(newer.standbys().exclusions());
-        exclusions.retainAll(older.standbys().exclusions());
         Set<String> commands = new HashSet<>(newer.appliedCommands());
         commands.retainAll(older.appliedCommands());
-        return toKnownCluster(
-                commands, newer.standbys().withNamesOf(older.standbys()).withExclusions(exclusions));
+        return toKnownCluster(commands, newer.standbys().mergeWith(older.standbys()));
     }
 
     /** Writes the file if the standbys have changed. A failure is logged. */
@@ -118,7 +114,7 @@ public final class SavedStandbys implements SharedServers {
         if (appliedCommands != null) {
             KnownCluster latest = toKnownCluster(appliedCommands, Objects.requireNonNull(standbys.get()));
             published = latest;
-            var _ = file.write(latest);
+            var _ = file.write(primary == null ? latest : latest.withSeeds(List.of(primary)));
         }
     }
 

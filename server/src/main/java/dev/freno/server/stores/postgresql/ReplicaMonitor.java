@@ -99,7 +99,7 @@ final class ReplicaMonitor {
         SavedStandbys saved = file;
         if (saved != null) {
             try {
-                known = saved.load(moments.now().epochMillis());
+                known = saved.loadForPrimary(address, moments.now().epochMillis());
             } catch (IOException damaged) {
                 Failure failure =
                         new Failure(ProbeFailureKind.NO_DATA, String.valueOf(damaged.getMessage()), askedNanos);

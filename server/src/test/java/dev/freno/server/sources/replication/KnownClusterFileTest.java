@@ -138,8 +138,8 @@ class KnownClusterFileTest {
                 List.of(new InstanceKey("other", 3306)), List.of(), Map.of(), Map.of(), Set.of(), KnownStandbys.NONE);
         FormerStoreFiles formerStores = new FormerStoreFiles();
         formerStores.setConfiguredStores(Set.of(STORE, orders));
-        KnownClusterFile shopFile = new KnownClusterFile(directory, STORE, formerStores);
-        KnownClusterFile ordersFile = new KnownClusterFile(directory, orders, formerStores);
+        KnownClusterFile shopFile = new KnownServersDirectory(directory, formerStores).openFile(STORE);
+        KnownClusterFile ordersFile = new KnownServersDirectory(directory, formerStores).openFile(orders);
         new StoreRenamings(directory).recordConfiguration(Map.of(STORE, "vip", orders, "other"));
         assertThat(shopFile.write(CLUSTER)).isNull();
         assertThat(ordersFile.write(other)).isNull();
@@ -150,7 +150,9 @@ class KnownClusterFileTest {
 
         // An earlier release does not update the index when names are swapped.
         new StoreRenamings(directory).recordConfiguration(Map.of(STORE, "vip", orders, "other"));
-        assertThat(new KnownClusterFile(directory, orders, formerStores).readAtStoreStart(CLUSTER.seeds()))
+        assertThat(new KnownServersDirectory(directory, formerStores)
+                        .openFile(orders)
+                        .readAtStoreStart(CLUSTER.seeds()))
                 .as("with an outdated index")
                 .isEqualTo(CLUSTER);
     }

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class MySqlDiscoveryTest {
     private static final StoreKey STORE = new StoreKey("mysql", "shop");
+    private static final StoreKey ADDED = new StoreKey("mysql", "orders");
 
     private final ScriptedAddress primary = new ScriptedAddress();
     private final ScriptedAddress replica = new ScriptedAddress();
@@ -139,10 +140,13 @@ class MySqlDiscoveryTest {
 
     /** Starts a second store, while the first one stays configured. */
     private void addStore(ScriptedAddress seed) {
-        StoreKey added = new StoreKey("mysql", "orders");
+        addStore(seed, Set.of(STORE, ADDED));
+    }
+
+    private void addStore(ScriptedAddress seed, Set<StoreKey> configured) {
         FormerStoreFiles formerStores = new FormerStoreFiles();
-        formerStores.setConfiguredStores(Set.of(STORE, added));
-        file = new KnownClusterFile(directory, added, formerStores);
+        formerStores.setConfiguredStores(configured);
+        file = new KnownServersDirectory(directory, formerStores).openFile(ADDED);
         changeSeed(seed);
     }
 
@@ -169,6 +173,55 @@ class MySqlDiscoveryTest {
         assertThat(findHosts()).containsExactly(primary.key());
         changeSeed(primary);
         assertThat(findHosts()).as("after a restart").containsExactly(primary.key());
+    }
+
+    /** Regression: a store with another seed allowed writes beside a replica that the node knew to be cut off. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storeWithAnotherSeedOfTheClusterKnowsItsCutOffReplica(boolean isFirstStoreRemoved) {
+        spare.server = new Server(3, "u3", "db3");
+        spare.replicateFrom(primary);
+        startDiscovery(primary);
+        cutOffReplica();
+
+        addStore(spare, isFirstStoreRemoved ? Set.of(ADDED) : Set.of(STORE, ADDED));
+
+        assertThat(discovery.fetchHosts(Duration.ofMinutes(1)).hosts()).contains(replica.key());
+        forget(replica.key());
+        assertThat(findHosts()).doesNotContain(replica.key());
+        changeSeed(spare);
+        assertThat(findHosts()).as("after a reload").doesNotContain(replica.key());
+    }
+
+    @Test
+    void addedStoreLearnsOfTheCutOffReplicaOnceThePrimaryAnswers() {
+        spare.server = new Server(3, "u3", "db3");
+        spare.replicateFrom(primary);
+        startDiscovery(primary);
+        cutOffReplica();
+        Server stopped = primary.server;
+        primary.server = null;
+        addStore(spare);
+        assertThat(findHosts()).contains(primary.key());
+
+        primary.server = stopped;
+
+        assertThat(findHosts()).contains(replica.key());
+    }
+
+    @Test
+    void addedStoreGetsNoReplicaThatWasRetired() {
+        spare.server = new Server(3, "u3", "db3");
+        spare.replicateFrom(primary);
+        startDiscovery(primary);
+        cutOffReplica();
+        forget(replica.key());
+        assertThat(findHosts()).doesNotContain(replica.key());
+        rules = Rules.NONE;
+
+        addStore(spare);
+
+        assertThat(findHosts()).containsExactlyInAnyOrder(primary.key(), spare.key());
     }
 
     @Test

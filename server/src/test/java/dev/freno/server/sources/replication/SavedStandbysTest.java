@@ -43,7 +43,7 @@ class SavedStandbysTest {
     }
 
     private SavedStandbys open(StoreKey store, String systemId) {
-        return new SavedStandbys(directory, store, systemId, formerStores, () -> Rules.NONE);
+        return new SavedStandbys(new KnownServersDirectory(directory, formerStores), store, systemId, () -> Rules.NONE);
     }
 
     /** A store with a list forgot a cut-off standby when freno restarted. */
@@ -157,7 +157,7 @@ class SavedStandbysTest {
         assertThat(open(RENAMED, "7").load(0).get()).isEqualTo(expecting(DB2, DB3));
         FormerStoreFiles restarted = new FormerStoreFiles();
         restarted.setConfiguredStores(Set.of(RENAMED, second));
-        assertThat(new SavedStandbys(directory, second, "7", restarted, () -> Rules.NONE)
+        assertThat(new SavedStandbys(new KnownServersDirectory(directory, restarted), second, "7", () -> Rules.NONE)
                         .load(0)
                         .get())
                 .isEqualTo(expecting(DB2, DB3));
@@ -230,7 +230,7 @@ class SavedStandbysTest {
     }
 
     private SavedStandbys startNode(KnownStandbys found) throws IOException {
-        return probe(new SavedStandbys(null, SHOP, "7", formerStores, () -> rules), found);
+        return probe(new SavedStandbys(new KnownServersDirectory(null, formerStores), SHOP, "7", () -> rules), found);
     }
 
     private static boolean importFrom(SavedStandbys member, SavedStandbys node) throws IOException {

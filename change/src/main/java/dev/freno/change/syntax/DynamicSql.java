@@ -19,11 +19,16 @@ public final class DynamicSql {
     /** Stands for a part of the SQL that is known only at run time. */
     public static final String UNKNOWN = "freno_unknown";
 
+    /** An unknown part that a query may have read, and that is not quoted. It can be any SQL. */
+    public static final String STORED = UNKNOWN + "_stored";
+
     /** Stands for the name of the table whose trigger is running. */
     public static final String TRIGGER_TABLE = "freno_trigger_table";
 
     private static final Set<String> NAMES_OF_TRIGGER_TABLE = Set.of("TG_TABLE_NAME", "TG_RELNAME", "TG_RELID");
     private static final Set<String> WORDS_BEFORE_ASSIGNMENT = Set.of("DECLARE", "BEGIN", "THEN", "ELSE", "LOOP");
+    private static final Set<String> TRIGGER_ROWS = Set.of("NEW", "OLD");
+    private static final Pattern NUMBER_OR_TRIGGER_VARIABLE = Pattern.compile("\\d|TG_");
     private static final Pattern FORMAT_SPECIFIER = Pattern.compile("%(?:(\\d{1,2})\\$)?-?\\d*([IsL%])");
     private static final Pattern PARAMETER = Pattern.compile("\\$(\\d{1,2})\\b");
     private static final Pattern SQL_VERB = Pattern.compile("(?i)\\b(SELECT|INSERT|UPDATE|DELETE|MERGE)\\s");
@@ -47,6 +52,13 @@ public final class DynamicSql {
      * in pieces.
      */
     public List<String> findTexts() {
+        List<String> texts = new ArrayList<>(findCommands());
+        steps.forEach(step -> texts.addAll(findOtherPieces(step)));
+        return texts;
+    }
+
+    /** Returns the text of each {@code EXECUTE}. */
+    public List<String> findCommands() {
         List<String> texts = new ArrayList<>();
         for (SqlTemplate step : steps) {
             for (int execute = step.findKeyword(0, "EXECUTE");
@@ -55,8 +67,12 @@ public final class DynamicSql {
                 texts.add(textOfCommand(slice(step, execute + 1, step.findKeyword(execute, "LOOP"))));
             }
         }
-        steps.forEach(step -> texts.addAll(findOtherPieces(step)));
         return texts;
+    }
+
+    /** Returns whether a literal outside of {@code RAISE} has the verb of a statement. */
+    public boolean hasSqlInLiteral() {
+        return steps.stream().anyMatch(step -> buildsSql(step, findLiterals(step)));
     }
 
     /** Puts the expressions of {@code USING} in place of their parameters. */
@@ -72,17 +88,24 @@ public final class DynamicSql {
     }
 
     private List<String> findOtherPieces(SqlTemplate step) {
-        int end = step.findKeyword(step.findKeyword(0, "EXECUTE"), "USING");
-        List<String> literals = step.tokens.subList(0, end).stream()
-                .filter(token -> token.kind() == Token.Kind.TEXT)
-                .map(DynamicSql::contentOf)
-                .toList();
-        boolean buildsSql =
-                !step.containsKeyword(Set.of("RAISE")) && literals.stream().anyMatch(SQL_VERB.asPredicate());
+        List<String> literals = findLiterals(step);
+        boolean buildsSql = buildsSql(step, literals);
         return literals.stream()
                 .filter(literal -> buildsSql && !followedLiterals.contains(literal))
                 .map(literal -> format(List.of(literal)) + " " + UNKNOWN)
                 .toList();
+    }
+
+    private static List<String> findLiterals(SqlTemplate step) {
+        int end = step.findKeyword(step.findKeyword(0, "EXECUTE"), "USING");
+        return step.tokens.subList(0, end).stream()
+                .filter(token -> token.kind() == Token.Kind.TEXT)
+                .map(DynamicSql::contentOf)
+                .toList();
+    }
+
+    private static boolean buildsSql(SqlTemplate step, List<String> literals) {
+        return !step.containsKeyword(Set.of("RAISE")) && literals.stream().anyMatch(SQL_VERB.asPredicate());
     }
 
     private String textOf(SqlTemplate expression) {
@@ -101,6 +124,10 @@ public final class DynamicSql {
         if (last == 0) {
             return operand.isKeyword(0, NAMES_OF_TRIGGER_TABLE) ? TRIGGER_TABLE : textOfVariable(operand.toString());
         }
+        boolean isFieldOfRecord = last == 2 && operand.tokenEquals(1, ".") && !operand.isKeyword(0, TRIGGER_ROWS);
+        if (isFieldOfRecord || operand.tokenEquals(0, "SELECT")) {
+            return STORED;
+        }
         int open = operand.tokenEquals(0, "(") ? 0 : 1;
         boolean isFollowed = open == 0 || operand.isKeyword(0, Set.of("FORMAT", "CONCAT", "QUOTE_IDENT"));
         if (!isFollowed || !operand.tokenEquals(open, "(") || operand.findClosingParenthesis(open) != last) {
@@ -109,9 +136,17 @@ public final class DynamicSql {
         List<String> arguments = split(slice(operand, open + 1, last), ",").stream()
                 .map(this::textOf)
                 .toList();
+        if (operand.tokenEquals(0, "QUOTE_IDENT")) {
+            return toName(String.join("", arguments));
+        }
         return operand.tokenEquals(0, "FORMAT") && !arguments.isEmpty()
                 ? format(arguments)
                 : String.join("", arguments);
+    }
+
+    /** A text that is quoted as a name cannot be any other SQL. */
+    private static String toName(String text) {
+        return text.replace(STORED, UNKNOWN);
     }
 
     /** Lists the texts of all assignments, since any of them can have run. */
@@ -131,13 +166,16 @@ public final class DynamicSql {
                 .map(this::textOf)
                 .toList();
         openVariables.remove(name);
-        return texts.isEmpty() ? UNKNOWN : String.join(" , ", texts);
+        if (texts.isEmpty()) {
+            return NUMBER_OR_TRIGGER_VARIABLE.matcher(name).lookingAt() ? UNKNOWN : STORED;
+        }
+        return String.join(" , ", texts);
     }
 
     /** Returns no tokens if this place does not assign the variable. */
     private static SqlTemplate findAssignedValue(SqlTemplate step, int variable) {
         if (step.isKeyword(variable - 1, Set.of("INTO", "STRICT"))) {
-            return step.of(UNKNOWN);
+            return step.of(STORED);
         }
         int end = step.tokens.size();
         boolean beginsStatement = variable == 0 || step.isKeyword(variable - 1, WORDS_BEFORE_ASSIGNMENT);
@@ -162,7 +200,8 @@ public final class DynamicSql {
                         ? "NULL"
                         : position < arguments.size() ? arguments.get(position) : UNKNOWN;
             }
-            specifier.appendReplacement(text, Matcher.quoteReplacement(value));
+            specifier.appendReplacement(
+                    text, Matcher.quoteReplacement(specifier.group(2).equals("I") ? toName(value) : value));
         }
         return specifier.appendTail(text).toString();
     }

@@ -24,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Refuses a writing PostgreSQL trigger if a routine with {@code EXECUTE} can see the chunks. The other checks cannot follow
@@ -34,16 +35,24 @@ final class DynamicTriggerCheck {
     private static final Pattern WRITING_SQL = Pattern.compile("(?i)\\b(INSERT|UPDATE|DELETE|MERGE)\\s");
 
     private static final Pattern TRIGGER_TABLE = Pattern.compile("\"?\\b" + DynamicSql.TRIGGER_TABLE + "\\b\"?");
-    private static final Pattern UNKNOWN_SCHEMA = Pattern.compile("\"?\\b" + DynamicSql.UNKNOWN + "\"?\\.");
+    private static final Pattern UNKNOWN_SCHEMA = Pattern.compile("\"?\\b" + DynamicSql.UNKNOWN + "\\w*\"?\\.");
     private static final Pattern BEFORE_QUERIED_TABLE = Pattern.compile("(?i)\\b(FROM|JOIN)\\b[\\s,]*");
     private static final Pattern BEFORE_DELETED_TABLE = Pattern.compile("(?i)\\bDELETE\\s+FROM\\b");
+
+    /** Matches stored text that stands elsewhere than in a string or in the name of a table or a channel. */
+    private static final Pattern STORED_SQL = Pattern.compile(
+            "(?i)(?<!\\b(INTO|UPDATE|FROM|NOTIFY)\\s{1,9}|[\\w.'\"])" + DynamicSql.STORED + "(?![\\w.'\"])");
+
+    private static final Pattern SYSTEM_TABLE = Pattern.compile("\"?(pg_|information_schema\\b)");
 
     /**
      * A routine that has {@code EXECUTE}.
      *
      * @param sql its source, followed by the SQL that it executes
+     * @param hidesSql whether it executes SQL that its source does not show, as from a table
      */
-    private record DynamicRoutine(String name, SqlTemplate sql, ExpressionEffects calls, boolean writes) {}
+    private record DynamicRoutine(
+            String name, SqlTemplate sql, ExpressionEffects calls, boolean writes, boolean hidesSql) {}
 
     private final Catalog catalog;
     private final JobEffects effects;
@@ -65,11 +74,19 @@ final class DynamicTriggerCheck {
                 .filter(DynamicRoutine::writes)
                 .map(DynamicRoutine::name)
                 .collect(Collectors.toSet());
+        boolean writes = !writers.isEmpty() || !code.writingRoutines().isEmpty();
+        if (writes && routines.stream().anyMatch(DynamicRoutine::hidesSql)) {
+            throw new RefusedException(
+                    Reason.NEEDS_ALL_ROWS,
+                    "the trigger " + trigger.name() + " has EXECUTE of SQL that is known only at run time."
+                            + " If that SQL reads rows that the job changes, the trigger may leave other values in chunks"
+                            + " than with the plain statement");
+        }
         if (!writers.isEmpty() && trigger.firing().isPerStatement()) {
             throw refusal(trigger, "runs once for each statement");
         }
         for (DynamicRoutine routine : routines) {
-            if ((!writers.isEmpty() || !code.writingRoutines().isEmpty()) && mayReadChangedRows(routine)) {
+            if (writes && mayReadChangedRows(routine)) {
                 throw refusal(trigger, "may read rows that later chunks change");
             }
         }
@@ -93,14 +110,36 @@ final class DynamicTriggerCheck {
             if (source != null && source.sql().containsKeyword(Set.of("EXECUTE"))) {
                 SqlTemplate sql = withExecutedSql(source.sql());
                 ExpressionEffects calls = ExpressionEffects.ofCalls(catalog, sql);
-                boolean writes = !source.changes().isEmpty()
+                DynamicSql dynamic = new DynamicSql(source.sql());
+                List<String> commands = dynamic.findCommands();
+                boolean queriesTable = queriesTableOfUser(source.sql());
+                boolean hidesVerb =
+                        commands.stream().anyMatch(text -> text.strip().startsWith(DynamicSql.UNKNOWN))
+                                && (queriesTable || !dynamic.hasSqlInLiteral());
+                boolean hidesSql =
+                        hidesVerb || (queriesTable && commands.stream().anyMatch(STORED_SQL.asPredicate()));
+                boolean writes = hidesVerb
+                        || !source.changes().isEmpty()
                         || !calls.writingRoutines().isEmpty()
                         || hasWritingText(source.sql());
-                found.add(new DynamicRoutine(Names.normalize(routine.name()), sql, calls, writes));
+                found.add(new DynamicRoutine(Names.normalize(routine.name()), sql, calls, writes, hidesSql));
                 pending.addAll(calls.calledRoutines());
             }
         }
         return found;
+    }
+
+    /** The system catalogs hold names and types, and so no query that could see the chunks. */
+    private boolean queriesTableOfUser(SqlTemplate source) throws SQLException {
+        List<SqlTemplate> statements = withoutDeletes(source).splitStatements();
+        ExpressionEffects named = ExpressionEffects.of(catalog, source);
+        return Stream.concat(named.reads().stream().map(IndirectRead::table), named.viewDefinitions().keySet().stream())
+                .filter(table -> !SYSTEM_TABLE.matcher(table.name()).lookingAt())
+                .anyMatch(table -> statements.stream().anyMatch(sql -> queries.queriesOtherRows(sql, table)));
+    }
+
+    private static SqlTemplate withoutDeletes(SqlTemplate sql) {
+        return sql.of(BEFORE_DELETED_TABLE.matcher(sql.toString()).replaceAll("DELETE"));
     }
 
     /** The job's table and its schema stand in for the trigger's table and for an unknown schema. */
@@ -149,10 +188,8 @@ final class DynamicTriggerCheck {
                 tables.add(view);
             }
         }
-        String withoutDeletes =
-                BEFORE_DELETED_TABLE.matcher(routine.sql().toString()).replaceAll("DELETE");
         return readsChangedRows(routine.calls())
-                || routine.sql().of(withoutDeletes).splitStatements().stream()
+                || withoutDeletes(routine.sql()).splitStatements().stream()
                         .anyMatch(statement -> queriesUnknownTable(statement)
                                 || tables.stream().anyMatch(table -> queries.queriesOtherRows(statement, table)));
     }

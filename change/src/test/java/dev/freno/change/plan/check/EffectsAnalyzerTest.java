@@ -260,7 +260,7 @@ class EffectsAnalyzerTest {
             quoteCharacter = '^',
             value = {
                 "EXECUTE format('INSERT INTO %I SELECT ($1).*', 'archive') USING OLD # accepted",
-                "EXECUTE TG_ARGV[0] # accepted",
+                "EXECUTE TG_ARGV[0] # NEEDS_ALL_ROWS",
                 "EXECUTE 'SELECT 1'; UPDATE orders SET total = 0 # READS_OWN_WRITES",
             })
     void triggerWithDynamicSqlIsJudgedByItsOtherStatements(String body, String expected) throws SQLException {

@@ -633,6 +633,45 @@ abstract class PostgresTriggerContract extends EffectsContract {
         triggerThatKeepsTheValuesOfItsChunkInPlaceRuns("FOR EACH ROW", body);
     }
 
+    /** Regression: the job ended with 0, and the trigger recorded the counts after early chunks. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "EXECUTE (SELECT action FROM rules)",
+                "DECLARE q TEXT; BEGIN SELECT action INTO q FROM rules; EXECUTE q; END",
+                "DECLARE q TEXT; BEGIN SELECT action INTO q FROM rules; EXECUTE replace(q, '<id>', OLD.id::text); END",
+                "DECLARE r RECORD; BEGIN FOR r IN SELECT * FROM rules LOOP EXECUTE r.action USING OLD; END LOOP; END",
+                "DECLARE r RECORD; BEGIN SELECT * INTO r FROM rules; EXECUTE 'INSERT INTO history SELECT ' || r.formula; END",
+                "DECLARE t TEXT; f TEXT; BEGIN SELECT target, formula INTO t, f FROM rules; EXECUTE format('INSERT INTO %I SELECT %s', t, f); END",
+                "EXECUTE current_setting('app.action')"
+            })
+    void rowTriggerThatExecutesStoredSqlNeedsTheFlag(String body) throws SQLException {
+        createRules();
+
+        triggerThatPassesOnAValueOfItsChunkNeedsTheFlag("FOR EACH ROW", body);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DECLARE t TEXT; BEGIN SELECT target INTO t FROM rules; EXECUTE 'INSERT INTO ' || t || ' VALUES (' || OLD.id || ')'; END",
+                "DECLARE r RECORD; BEGIN SELECT * INTO r FROM rules; EXECUTE format('INSERT INTO %I (%I) VALUES (length(%L))', r.target, r.field, r.formula); END",
+                "DECLARE r RECORD; BEGIN SELECT * INTO r FROM rules; EXECUTE 'INSERT INTO history (' || quote_ident(r.field) || ') SELECT length(' || quote_literal(r.formula) || ')'; END",
+                "DECLARE t TEXT; BEGIN SELECT target INTO t FROM rules; EXECUTE 'NOTIFY ' || t; UPDATE tally SET flag = true; END",
+                "DECLARE c TEXT; BEGIN SELECT attname INTO c FROM pg_attribute WHERE attrelid = 'history'::regclass AND attnum = 1; EXECUTE 'INSERT INTO history (' || c || ') VALUES (1)'; END",
+                "DECLARE q TEXT; BEGIN SELECT format('INSERT INTO history VALUES (%L)', OLD.id) INTO q; EXECUTE q; END"
+            })
+    void rowTriggerThatExecutesOnlyStoredNamesAndValuesRuns(String body) throws SQLException {
+        createRules();
+
+        triggerThatKeepsTheValuesOfItsChunkInPlaceRuns("FOR EACH ROW", body);
+    }
+
+    private void createRules() throws SQLException {
+        execute("CREATE TABLE rules AS SELECT 'INSERT INTO history SELECT count(*) FROM orders' AS action,"
+                + " '(SELECT count(*) FROM orders)' AS formula, 'history' AS target, 'amount' AS field");
+    }
+
     /** Regression: the planning did not end, because each variable tripled the text. */
     @Test
     void triggerThatBuildsItsSqlThroughManyVariablesRuns() throws SQLException {

@@ -1,6 +1,7 @@
 package dev.freno.change.plan.check;
 
 import dev.freno.change.plan.effects.Names;
+import dev.freno.change.plan.effects.SqlCode;
 import dev.freno.change.sql.RefusedException;
 import dev.freno.change.syntax.Expression;
 import dev.freno.change.syntax.Query;
@@ -20,27 +21,50 @@ import java.util.stream.IntStream;
  * @param offset the index of its first token in that step
  */
 record EmbeddedStatement(int offset, SqlStatement tree) {
+    /** The statements of a step that have a tree, and the texts of those for which the grammar has no place. */
+    private record ParsedStep(List<EmbeddedStatement> statements, List<SqlTemplate> rejected) {}
+
     /** If the grammar has no place for a statement, its subqueries are returned instead. */
     static List<EmbeddedStatement> findAll(SqlTemplate step) {
-        List<EmbeddedStatement> found = new ArrayList<>();
+        return parse(step).statements();
+    }
+
+    /** Whether a body has an upsert, or a query of a transition table, that cannot be checked because it has no tree. */
+    static boolean needsMissingTree(SqlTemplate body, List<String> transitionTables) {
+        return body.splitStatements().stream()
+                .flatMap(step -> parse(step).rejected().stream())
+                .anyMatch(sql -> sql.containsKeyword(Set.of("CONFLICT"))
+                        || !Collections.disjoint(new SqlCode(sql).words(), transitionTables));
+    }
+
+    private static ParsedStep parse(SqlTemplate step) {
+        ParsedStep parsed = new ParsedStep(new ArrayList<>(), new ArrayList<>());
         int parsedUntil = 0;
         for (int start = 0; start < step.tokens.size(); start++) {
-            if (start < parsedUntil || !(step.beginsQuery(start) || step.isKeyword(start, Set.of("WITH")))) {
+            int open = step.tokens.get(start).group();
+            // PL/pgSQL leaves out the SELECT in n := count(*) FROM gone.
+            boolean isBareFrom =
+                    open < 0 && step.isKeyword(start, Set.of("FROM")) && !step.isKeyword(start - 1, Set.of("DISTINCT"));
+            if (start < parsedUntil
+                    || !(isBareFrom || step.beginsQuery(start) || step.isKeyword(start, Set.of("WITH", "PERFORM")))) {
                 continue;
             }
-            int open = step.tokens.get(start).group();
-            int end = open < 0 ? step.findKeyword(start, "LOOP") : step.findClosingParenthesis(open);
-            String text = step.textOfTokenRange(start, end);
+            int endOfStatement = isBareFrom ? step.findKeyword(start, "THEN", "LOOP") : step.findKeyword(start, "LOOP");
+            int end = open < 0 ? endOfStatement : step.findClosingParenthesis(open);
+            String text = isBareFrom
+                    ? "SELECT 1 " + step.textOfTokenRange(start, end)
+                    : step.textOfTokenRange(start, end).replaceFirst("(?i)^\\s*PERFORM", "SELECT");
             boolean isCondition = step.isKeyword(open - 1, Set.of("EXISTS"));
+            SqlTemplate sql = step.of(isCondition ? "SELECT EXISTS (" + text + ")" : text);
             try {
-                SqlTemplate sql = step.of(isCondition ? "SELECT EXISTS (" + text + ")" : text);
-                found.add(new EmbeddedStatement(start, withoutVariables(sql).tree()));
+                parsed.statements()
+                        .add(new EmbeddedStatement(start, withoutVariables(sql).tree()));
                 parsedUntil = end;
             } catch (RefusedException outsideOfGrammar) {
-                // The checks of the tokens still apply to this statement.
+                parsed.rejected().add(sql);
             }
         }
-        return found;
+        return parsed;
     }
 
     /** Whether this is an upsert, and inserts the value around a token of the step into a column that it need not update. */

@@ -117,7 +117,7 @@ final class OverwritingTriggerCheck {
             }
             TriggerBody body = new TriggerBody(source, writingRoutines);
             boolean isWriter = routine.equals(trigger) || writingRoutines.contains(Names.normalize(routine.name()));
-            String untraceable = isWriter && queries.seesChunks(trigger, code) ? body.findUntraceableStep() : "";
+            String untraceable = isWriter && queries.seesChunks(trigger, code) ? findUntraceableStep(source, body) : "";
             if (!untraceable.isEmpty()) {
                 throw refusal("runs once for each statement or reads rows that the job changes, and has " + untraceable
                         + ", which freno cannot analyse");
@@ -140,6 +140,12 @@ final class OverwritingTriggerCheck {
                         + " the statements");
             }
         }
+    }
+
+    private String findUntraceableStep(SqlCode source, TriggerBody body) {
+        return EmbeddedStatement.needsMissingTree(source.sql(), trigger.firing().transitionTables())
+                ? "an upsert or a query of a transition table in an unusual syntax"
+                : body.findUntraceableStep();
     }
 
     private RefusedException refusal(String cause) {

@@ -672,6 +672,28 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 + " '(SELECT count(*) FROM orders)' AS formula, 'history' AS target, 'amount' AS field");
     }
 
+    /** Regression: the job ended with 0, because these queries had no syntax tree in which their join would have shown. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "PERFORM pass_on(a.id) FROM gone a JOIN gone b ON b.id = a.id + 1",
+                "DECLARE c INT; BEGIN c := count(*) FROM gone a JOIN gone b ON b.id = a.id + 1; UPDATE tally SET n = n + c; END",
+                "INSERT INTO history SELECT a.id FROM gone a JOIN gone b ON b.id = a.id + 1 WHERE COLLATION FOR (a.note) IS NOT NULL"
+            })
+    void selfJoinOfATransitionTableInAnUnusualStatementNeedsTheFlag(String body) throws SQLException {
+        triggerThatPassesOnAValueOfItsChunkNeedsTheFlag("REFERENCING OLD TABLE gone", body);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "PERFORM pass_on(id) FROM gone",
+                "DECLARE c INT; BEGIN c := count(*) FROM gone; UPDATE tally SET n = n + c; END"
+            })
+    void transitionTableInAStatementWithoutSelectRuns(String body) throws SQLException {
+        triggerThatKeepsTheValuesOfItsChunkInPlaceRuns("REFERENCING OLD TABLE gone", body);
+    }
+
     /** Regression: the planning did not end, because each variable tripled the text. */
     @Test
     void triggerThatBuildsItsSqlThroughManyVariablesRuns() throws SQLException {

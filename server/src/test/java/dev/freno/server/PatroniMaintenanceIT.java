@@ -139,8 +139,10 @@ class PatroniMaintenanceIT {
 
                 assertThat(node.sendCommand(
                                         "POST", "/forget-host/" + lab.primary().address())
-                                .status())
-                        .isEqualTo(200);
+                                .body()
+                                .toString())
+                        .contains("Done")
+                        .doesNotContain("No store has");
                 node.awaitStatus(CHECK, 200);
             }
         }

@@ -112,6 +112,13 @@ record CommandEffectDescriber(NodeComponents node, RuleCommand command, Rules be
                 app);
     }
 
+    /** Must be called before the command is applied, because the host can leave its store before the response is built. */
+    boolean retiresKnownHost() {
+        return command instanceof RuleCommand.SkipHost it
+                && it.forgottenHost() != null
+                && forgetWarning(it.forgottenHost()) == null;
+    }
+
     /** Returns a warning about a likely mistake in the command, such as a misspelled name, or null if there is none. */
     @Nullable String findLikelyMistake() {
         return switch (command) {

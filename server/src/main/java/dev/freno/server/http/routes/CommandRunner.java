@@ -77,6 +77,7 @@ public final class CommandRunner {
         RequestContext context = call.context();
         RemoteCommandGuard.rejectUnlessPermitted(node, context, command);
         Rules before = node.group().rules();
+        boolean retiresKnownHost = new CommandEffectDescriber(node, command, before, before).retiresKnownHost();
         List<RuleCommand> forAliases = new ArrayList<>();
         RuleVersionGuard.Submission submission = () -> validateAndSubmit(command, context, forAliases);
         VersionedResult submitted = node.group().isLeader()
@@ -85,7 +86,8 @@ public final class CommandRunner {
         if (submitted.result() instanceof CommandResult.NoLeader && forwarder.mayForward(context.request())) {
             CommandResult rateLimited = refuseIfRateLimited(command, context);
             if (rateLimited != null) {
-                return reportResult(context, command, forAliases, new VersionedResult(rateLimited), before);
+                return reportResult(
+                        context, command, forAliases, new VersionedResult(rateLimited), before, retiresKnownHost);
             }
             ForwardingResult forwardResult = RouteTable.awaitResult(
                     forwarder.forward(AccessLevel.OPERATE, call.target(), Duration.ZERO, context));
@@ -102,7 +104,7 @@ public final class CommandRunner {
                 case ForwardingResult.NoLeader _ -> submitted = new VersionedResult(new CommandResult.NoLeader());
             }
         }
-        return reportResult(context, command, forAliases, submitted, before);
+        return reportResult(context, command, forAliases, submitted, before, retiresKnownHost);
     }
 
     /** @param forAliases receives the commands that were submitted for the other names of a host */
@@ -186,7 +188,8 @@ public final class CommandRunner {
             RuleCommand given,
             List<RuleCommand> forAliases,
             VersionedResult submitted,
-            Rules before) {
+            Rules before,
+            boolean retiresKnownHost) {
         CommandResult result = submitted.result();
         HttpServerRequest request = context.request();
         boolean isLeader = !(result instanceof CommandResult.NoLeader);
@@ -216,6 +219,7 @@ public final class CommandRunner {
                         forAliases.isEmpty() ? List.of(command) : forAliases,
                         request.method(),
                         before,
+                        retiresKnownHost,
                         submitted.version());
             case CommandResult.Refused refused ->
                 HttpAnswer.withMessage(
@@ -250,13 +254,17 @@ public final class CommandRunner {
      * @param commands the command, or else the commands for the names under which the stores have its host
      */
     private HttpAnswer successResponse(
-            List<RuleCommand> commands, HttpMethod method, Rules before, @Nullable String version) {
+            List<RuleCommand> commands,
+            HttpMethod method,
+            Rules before,
+            boolean retiresKnownHost,
+            @Nullable String version) {
         RuleCommand command = commands.getFirst();
         Rules after =
                 node.group().rules().withoutExpiredRules(node.moments().now().epochMillis());
         Rules activeBefore = before.withoutExpiredRules(command.origin().atMillis());
         CommandEffectDescriber effect = new CommandEffectDescriber(node, command, activeBefore, after);
-        String warning = effect.findLikelyMistake();
+        String warning = retiresKnownHost ? null : effect.findLikelyMistake();
         boolean isRead = HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method);
         ReplacedRule replaced = isRead ? null : ReplacedRule.find(command, activeBefore);
         return isRead && warning == null && version == null

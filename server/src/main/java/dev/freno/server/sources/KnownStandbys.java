@@ -2,8 +2,11 @@ package dev.freno.server.sources;
 
 import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param subscriptions the logical slots that a subscription has used, each with the system identifier and timeline on
  *     which the slot was last seen
  * @param exclusions the listed hosts and WAL archivers whose rows freno has taken out of {@code names}. That is done once,
- *     because a second time would remove a standby of the same name
+ *     because a second time would remove a standby of the same name. A listed host is mapped to the name of its row
  * @param running the numbered names of the standbys that stream from another standby, or that answer freno; not saved
  * @param lastConnections the last replication connection of each standby that answers freno, by the address at which it answers
  */
@@ -34,7 +37,7 @@ public record KnownStandbys(
         Set<String> usedSlots,
         @Nullable KnownStandbys ofPreviousCluster,
         Map<String, String> subscriptions,
-        Set<String> exclusions,
+        Map<String, String> exclusions,
         Set<InstanceKey> running,
         Map<InstanceKey, LastConnection> lastConnections) {
     public static final KnownStandbys NONE = new KnownStandbys("", Set.of(), Set.of());
@@ -55,13 +58,13 @@ public record KnownStandbys(
         names = Set.copyOf(names);
         usedSlots = Set.copyOf(usedSlots);
         subscriptions = Map.copyOf(subscriptions);
-        exclusions = Set.copyOf(exclusions);
+        exclusions = Map.copyOf(exclusions);
         running = Set.copyOf(running);
         lastConnections = Map.copyOf(lastConnections);
     }
 
     public KnownStandbys(String systemIdAndTimeline, Set<InstanceKey> names, Set<String> usedSlots) {
-        this(systemIdAndTimeline, names, usedSlots, null, Map.of(), Set.of(), Set.of(), Map.of());
+        this(systemIdAndTimeline, names, usedSlots, null, Map.of(), Map.of(), Set.of(), Map.of());
     }
 
     /**
@@ -113,8 +116,8 @@ public record KnownStandbys(
      * exclusions have been carried out. A list from another cluster or timeline adds no standbys.
      */
     public KnownStandbys mergeWith(KnownStandbys other) {
-        Set<String> common = new HashSet<>(exclusions);
-        common.retainAll(other.exclusions);
+        Map<String, String> common = new HashMap<>(exclusions);
+        common.keySet().retainAll(other.exclusions.keySet());
         return systemIdAndTimeline.equals(other.systemIdAndTimeline)
                 ? withNamesOf(other).withExclusions(common)
                 : this;
@@ -138,6 +141,21 @@ public record KnownStandbys(
                         other.exclusions,
                         own.running,
                         other.lastConnections);
+    }
+
+    /** Returns these standbys for a store that has only the given hosts, and so must expect the other listed ones by name. */
+    public KnownStandbys withOnlyListed(Collection<InstanceKey> hosts) {
+        Set<String> listed = hosts.stream().map(InstanceKey::toString).collect(Collectors.toSet());
+        Map<String, String> remaining = new HashMap<>(exclusions);
+        List<InstanceKey> expected =
+                new ArrayList<>(names.stream().map(StandbyNames::sharedNameOf).toList());
+        exclusions.forEach((host, name) -> {
+            if (!name.isEmpty() && !listed.contains(host)) {
+                remaining.remove(host);
+                expected.add(InstanceKey.parse(name, InstanceKey.NO_PORT));
+            }
+        });
+        return withNames(StandbyNames.numberAll(expected)).withExclusions(remaining);
     }
 
     /** Returns these standbys after {@code forget-host}. A forgotten slot stops being evidence of a standby. */
@@ -194,7 +212,7 @@ public record KnownStandbys(
                 lastConnections);
     }
 
-    public KnownStandbys withExclusions(Set<String> latest) {
+    public KnownStandbys withExclusions(Map<String, String> latest) {
         return new KnownStandbys(
                 systemIdAndTimeline,
                 names,

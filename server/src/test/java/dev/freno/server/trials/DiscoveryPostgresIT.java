@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,9 +110,18 @@ class DiscoveryPostgresIT {
         }
     }
 
-    private static String storeWithList(String name, PostgresServer host) {
+    private static String storeWithList(String name, PostgresServer... hosts) {
+        return stores(clusterWithList(name, hosts));
+    }
+
+    private static String clusterWithList(String name, PostgresServer... hosts) {
+        return LocalNode.clusterJson(
+                name, "", Stream.of(hosts).map(PostgresServer::address).toArray(String[]::new));
+    }
+
+    private static String stores(String... clusters) {
         return "{\"PostgreSQL\": {\"User\": \"watcher\", \"Password\": \"secret\", \"Clusters\": {%s}}}"
-                .formatted(LocalNode.clusterJson(name, "", host.address()));
+                .formatted(String.join(", ", clusters));
     }
 
     @Test
@@ -383,14 +393,63 @@ class DiscoveryPostgresIT {
                 node.awaitAllowed();
             }
             String stores =
-                    "{\"PostgreSQL\": {\"User\": \"watcher\", \"Password\": \"secret\", \"Clusters\": {%s, %s}}}"
-                            .formatted(
-                                    LocalNode.clusterJson(
-                                            "added", "", cluster.primary().address()),
-                                    LocalNode.clusterJson(
-                                            "app", "", other.primary().address()));
+                    stores(clusterWithList("added", cluster.primary()), clusterWithList("app", other.primary()));
             try (SeededNode node = SeededNode.startAlone(directory, stores)) {
                 node.expectRefusalWithoutAny200("standby.standby0");
+            }
+        }
+    }
+
+    /** Regression: the file had the standby only as a listed address, so the store with seeds got 200. */
+    @Test
+    void storeThatReplacesAListOfAllServersBySeedsExpectsAStoppedStandby() {
+        try (PostgresCluster cluster = startCluster(2)) {
+            String list = storeWithList("app", cluster.primary(), cluster.standby(0), cluster.standby(1));
+            try (SeededNode node = SeededNode.startAlone(directory, list)) {
+                node.awaitAllowed();
+                eventually(
+                        "the standbys among the listed hosts",
+                        () -> !node.hasHost("standby.standby0") && !node.hasHost("standby.standby1"));
+            }
+            cluster.standby(0).stop();
+            awaitWalSenders(cluster, 1);
+            try (SeededNode node =
+                    SeededNode.ofPostgres(directory, cluster.primary().address())) {
+                node.expectRefusalWithoutAny200("standby.standby0");
+                node.run("forget-host", "standby.standby0");
+                node.awaitAllowed();
+            }
+        }
+    }
+
+    /** Regression: the store read only its outdated file, or gave that file's retired standby to a new store. */
+    @Test
+    void storeThatHasChangedToSeedsAndBackUsesItsLatestStandbys() {
+        try (PostgresCluster cluster = startCluster(2)) {
+            String list = storeWithList("app", cluster.primary());
+            cluster.standby(1).stop();
+            awaitWalSenders(cluster, 1);
+            try (SeededNode node = SeededNode.startAlone(directory, list)) {
+                node.awaitHost("standby.standby0");
+            }
+            cluster.standby(1).start();
+            try (SeededNode node =
+                    SeededNode.ofPostgres(directory, cluster.primary().address())) {
+                node.awaitHost("standby.standby1");
+                cluster.replicas().forEach(PostgresServer::stop);
+                awaitWalSenders(cluster, 0);
+                node.run("forget-host", "standby.standby0");
+                eventually("the retirement", () -> !node.hasHost("standby.standby0"));
+            }
+            String seeds = "\"app\": {\"ReplicationSettings\": {\"Seeds\": [\"%s\"]}}"
+                    .formatted(cluster.primary().address());
+            try (SeededNode node =
+                    SeededNode.startAlone(directory, stores(clusterWithList("added", cluster.primary()), seeds))) {
+                node.awaitHost("standby.standby1");
+                assertThat(node.hasHost("standby.standby0")).isFalse();
+            }
+            try (SeededNode node = SeededNode.startAlone(directory, list)) {
+                node.awaitHost("standby.standby1");
             }
         }
     }

@@ -1,6 +1,9 @@
 package dev.freno.server.sources.replication;
 
+import dev.freno.core.rules.Rules;
+import dev.freno.core.rules.SkippedHost;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
 import dev.freno.server.sources.KnownStandbys;
 import dev.freno.server.topology.ServerIdentity;
 import dev.freno.server.topology.ServerMatcher;
@@ -79,6 +82,28 @@ record KnownCluster(
                 && (servers.isEmpty()
                         ? seeds.contains(address)
                         : servers.stream().anyMatch(server -> !server.isReplica() && server.hasAddress(address)));
+    }
+
+    static String toAppliedCommand(SkippedHost command) {
+        return command.expiry().epochMillis() + " " + command.host();
+    }
+
+    /**
+     * Returns this cluster from the file of one store as another store must see it. A file that is no longer written has missed
+     * the latest {@code forget-host} commands.
+     *
+     * @param hosts the primary, and the standbys that the other store measures at their addresses
+     */
+    KnownCluster toSeenBy(StoreKey store, List<InstanceKey> hosts, Rules rules, long nowMillis) {
+        List<KnownServer> remaining = new ArrayList<>(servers);
+        KnownStandbys expected = standbys.withOnlyListed(hosts);
+        for (SkippedHost command : rules.forgottenHosts()) {
+            if (command.isActiveAt(nowMillis) && !appliedCommands.contains(toAppliedCommand(command))) {
+                remaining.removeIf(server -> command.forgetsHost(server.address(), store.name()));
+                expected = expected.withoutForgotten(command, store.name());
+            }
+        }
+        return new KnownCluster(seeds, remaining, forgotten, superseded, appliedCommands, expected);
     }
 
     /** Adds the servers that another store knows at the same primary, except those that are retired in this store. */

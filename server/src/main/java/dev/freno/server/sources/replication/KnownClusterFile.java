@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -139,9 +140,12 @@ public final class KnownClusterFile {
                 });
     }
 
-    /** Returns whether the store had no file, and has not called {@link #findOtherStores} yet. */
-    boolean isNew() {
-        return !wasSaved() && !hasReadOtherStores;
+    /**
+     * Returns whether the store had no file, and has not called {@link #findOtherStores} yet, or if it has last watched a
+     * PostgreSQL cluster with another kind of source. Blocks.
+     */
+    boolean isNewOrOutdated(String systemId) {
+        return (!wasSaved() && !hasReadOtherStores) || (file != null && directory.hasNewerFileOfStore(file, systemId));
     }
 
     /** Calls {@link KnownServersDirectory#findOtherStores} for this store. Blocks. */
@@ -311,7 +315,9 @@ public final class KnownClusterFile {
             json.closeArray();
         }
         if (!cluster.standbys().exclusions().isEmpty()) {
-            json.put("Exclusions", toSortedTexts(cluster.standbys().exclusions()));
+            Map<String, String> exclusions = new TreeMap<>(cluster.standbys().exclusions());
+            json.put("Exclusions", List.copyOf(exclusions.keySet()))
+                    .put("ExcludedNames", List.copyOf(exclusions.values()));
         }
         if (!cluster.standbys().lastConnections().isEmpty()) {
             json.openArray("LastConnections");
@@ -406,9 +412,17 @@ public final class KnownClusterFile {
                                 slot -> slot.getString("Slot"),
                                 slot -> slot.getString("Timeline"),
                                 (first, _) -> first)),
-                Set.copyOf(json.getStrings(prefix + "Exclusions")),
+                toExclusions(json.getStrings(prefix + "Exclusions"), json.getStrings(prefix + "ExcludedNames")),
                 Set.of(),
                 toLastConnections(json, prefix + "LastConnections"));
+    }
+
+    private static Map<String, String> toExclusions(List<String> entries, List<String> names) {
+        Map<String, String> exclusions = new HashMap<>();
+        for (int i = 0; i < entries.size(); i++) {
+            exclusions.put(entries.get(i), i < names.size() ? names.get(i) : "");
+        }
+        return exclusions;
     }
 
     private static Map<InstanceKey, LastConnection> toLastConnections(JsonFields json, String field) {

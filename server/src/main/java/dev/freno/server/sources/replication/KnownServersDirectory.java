@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -86,6 +87,7 @@ public final class KnownServersDirectory {
                 String.valueOf(file.getFileName()).endsWith(SUFFIX) && !formerStores.isOfFormerStore(file, SUFFIX);
         List<KnownCluster> ofConfiguredStores = listFiles(systemId)
                 .filter(file -> !file.equals(ownFile) && mayHaveAny(file, addresses) && isConfigured.test(file))
+                .filter(file -> !hasNewerFileOfStore(file, systemId) || isOfSameStore(file, ownFile))
                 .flatMap(this::read)
                 .map(SavedCluster::cluster)
                 .filter(matches)
@@ -104,9 +106,27 @@ public final class KnownServersDirectory {
                 .toList();
     }
 
+    /** A PostgreSQL store that has changed between a list and seeds has two files, and writes only one of them. */
+    boolean hasNewerFileOfStore(Path file, String systemId) {
+        long modifiedMillis = file.toFile().lastModified();
+        return listDirectories(systemId)
+                .map(parent -> parent.resolve(String.valueOf(file.getFileName())))
+                .anyMatch(other -> !other.equals(file) && other.toFile().lastModified() > modifiedMillis);
+    }
+
+    private static boolean isOfSameStore(Path file, Path other) {
+        return Objects.equals(file.getFileName(), other.getFileName());
+    }
+
+    private Stream<Path> listDirectories(String systemId) {
+        if (directory == null) {
+            return Stream.empty();
+        }
+        return systemId.isEmpty() ? Stream.of(directory) : Stream.of(directory, resolveStandbys(directory, systemId));
+    }
+
     private Stream<Path> listFiles(String systemId) {
-        return Stream.ofNullable(directory)
-                .flatMap(top -> systemId.isEmpty() ? Stream.of(top) : Stream.of(top, resolveStandbys(top, systemId)))
+        return listDirectories(systemId)
                 .flatMap(parent -> Stream.ofNullable(parent.toFile().list())
                         .flatMap(Stream::of)
                         .filter(name -> name.endsWith(SUFFIX) || name.endsWith(LeftClusterFiles.SUFFIX))

@@ -76,6 +76,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
 
     private volatile long addressesTestedUntilNanos = Long.MAX_VALUE;
     private Set<InstanceKey> lastHosts = Set.of();
+    private boolean hasMetPrimary;
     private boolean isClosed;
 
     /** Creates the discovery of a store, without connecting or reading the file yet. */
@@ -183,17 +184,25 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
 
     /** If the store has just met its primary for the first time, returns what other stores of this node know about it. */
     private List<KnownCluster> findOtherStores(KnownCluster before, KnownCluster found) {
-        boolean isFirstMeeting = file.isNew() || before.findPrimaries().isEmpty() || hasMetNewCluster(before, found);
-        if (!isFirstMeeting || found.findPrimaries().isEmpty()) {
+        boolean mayBeFirstMeeting = before.findPrimaries().isEmpty() || hasMetNewCluster(before, found);
+        if ((hasMetPrimary && !mayBeFirstMeeting) || found.findPrimaries().isEmpty()) {
             return List.of();
         }
-        if (isMySql()) {
-            return file.findOtherStores("", found.listAddresses(), other -> other.sharesMySqlPrimaryWith(found));
-        }
+        hasMetPrimary = true;
         KnownServer primary = found.findPrimaries().getFirst();
-        String systemId = primary.identity().serverId();
-        return file.findOtherStores(
-                systemId, Set.of(primary.address()), other -> other.hasPostgresPrimary(systemId, primary.address()));
+        String systemId = isMySql() ? "" : primary.identity().serverId();
+        if (!mayBeFirstMeeting && !file.isNewOrOutdated(systemId)) {
+            return List.of();
+        }
+        Predicate<KnownCluster> hasPrimary = isMySql()
+                ? other -> other.sharesMySqlPrimaryWith(found)
+                : other -> other.hasPostgresPrimary(systemId, primary.address());
+        List<InstanceKey> hosts = Stream.concat(Stream.of(primary.address()), settings.replicas().stream())
+                .toList();
+        return file.findOtherStores(systemId, found.listAddresses(), hasPrimary).stream()
+                .map(other -> other.toSeenBy(
+                        store.key(), hosts, rules.get(), moments.now().epochMillis()))
+                .toList();
     }
 
     private boolean isMySql() {
@@ -325,7 +334,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
                 .filter(command -> Long.parseLong(command.substring(0, command.indexOf(' '))) > nowMillis)
                 .collect(Collectors.toCollection(HashSet::new));
         for (SkippedHost command : round.rules().forgottenHosts()) {
-            if (command.isActiveAt(nowMillis) && applied.add(command.expiry().epochMillis() + " " + command.host())) {
+            if (command.isActiveAt(nowMillis) && applied.add(KnownCluster.toAppliedCommand(command))) {
                 Predicate<InstanceKey> isNamed =
                         host -> command.forgetsHost(host, store.key().name());
                 boolean wasMissed = command.origin().atMillis() < createdMillis;

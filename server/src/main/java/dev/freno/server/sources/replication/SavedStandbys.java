@@ -36,6 +36,9 @@ public final class SavedStandbys implements SharedServers {
     /** Whether the store has been started since the last {@link #load}, and so may have had another name meanwhile. */
     private volatile boolean isStarting = true;
 
+    /** Whether the store has probed the primary since it was last started. */
+    private volatile boolean hasMetPrimary;
+
     /** The result of the last probe for other nodes, whose requests must not wait for a write; null before that probe. */
     private volatile @Nullable KnownCluster published;
 
@@ -66,22 +69,34 @@ public final class SavedStandbys implements SharedServers {
         }
         appliedCommands.removeIf(command -> Long.parseLong(command.substring(0, command.indexOf(' '))) <= nowMillis);
         for (SkippedHost command : rules.get().forgottenHosts()) {
-            if (command.isActiveAt(nowMillis)
-                    && appliedCommands.add(command.expiry().epochMillis() + " " + command.host())) {
+            if (command.isActiveAt(nowMillis) && appliedCommands.add(KnownCluster.toAppliedCommand(command))) {
                 standbys.updateAndGet(known -> known.withoutForgotten(command, store.name()));
             }
         }
         return standbys;
     }
 
-    /** Like {@link #load}, before a probe of the primary. A new store also gets the standbys that other stores have seen there. */
-    public synchronized AtomicReference<KnownStandbys> loadForPrimary(InstanceKey address, long nowMillis)
-            throws IOException {
+    /**
+     * Like {@link #load}, before a probe of the primary. A new store also gets the standbys that other stores have seen there.
+     *
+     * @param listed the store's hosts
+     */
+    public synchronized AtomicReference<KnownStandbys> loadForPrimary(
+            InstanceKey address, Set<InstanceKey> listed, long nowMillis) throws IOException {
         primary = address;
+        // Decided before the load, which can write the file.
+        boolean isFirstMeeting = !hasMetPrimary && file.isNewOrOutdated(systemId);
         AtomicReference<KnownStandbys> loaded = load(nowMillis);
-        if (file.isNew()) {
-            file.findOtherStores(systemId, Set.of(address), other -> other.hasPostgresPrimary(systemId, address))
-                    .forEach(other -> loaded.updateAndGet(known -> known.withStandbysOfOtherStore(other.standbys())));
+        hasMetPrimary = true;
+        if (isFirstMeeting) {
+            List<InstanceKey> hosts =
+                    Stream.concat(Stream.of(address), listed.stream()).toList();
+            for (KnownCluster other : file.findOtherStores(
+                    systemId, Set.of(address), saved -> saved.hasPostgresPrimary(systemId, address))) {
+                KnownStandbys seen =
+                        other.toSeenBy(store, hosts, rules.get(), nowMillis).standbys();
+                loaded.updateAndGet(known -> known.withStandbysOfOtherStore(seen));
+            }
         }
         return loaded;
     }
@@ -89,6 +104,7 @@ public final class SavedStandbys implements SharedServers {
     /** Makes the next {@link #load} look for the files of former stores, as is needed after a reload. */
     public void recordStoreStart() {
         isStarting = true;
+        hasMetPrimary = false;
     }
 
     private boolean adopt(List<KnownCluster> adopted, @Nullable KnownCluster own) {
@@ -147,7 +163,10 @@ public final class SavedStandbys implements SharedServers {
         KnownStandbys own = Objects.requireNonNull(standbys.get());
         if (appliedCommands == null
                 || !toKnownCluster(appliedCommands, own).isInStepWith(member)
-                || !member.standbys().exclusions().containsAll(own.exclusions())
+                || !member.standbys()
+                        .exclusions()
+                        .keySet()
+                        .containsAll(own.exclusions().keySet())
                 || !standbys.compareAndSet(own, own.withNamesOf(member.standbys()))) {
             return false;
         }

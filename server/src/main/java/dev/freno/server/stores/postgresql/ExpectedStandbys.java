@@ -92,7 +92,7 @@ final class ExpectedStandbys {
 
     KnownStandbys toKnownStandbys(
             Map<String, String> subscriptions,
-            Set<String> exclusions,
+            Map<String, String> exclusions,
             Set<InstanceKey> running,
             Map<InstanceKey, LastConnection> lastConnections) {
         return new KnownStandbys(

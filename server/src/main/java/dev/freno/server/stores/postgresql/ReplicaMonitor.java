@@ -99,7 +99,8 @@ final class ReplicaMonitor {
         SavedStandbys saved = file;
         if (saved != null) {
             try {
-                known = saved.loadForPrimary(address, moments.now().epochMillis());
+                known = saved.loadForPrimary(
+                        address, addresses.get().listed(), moments.now().epochMillis());
             } catch (IOException damaged) {
                 Failure failure =
                         new Failure(ProbeFailureKind.NO_DATA, String.valueOf(damaged.getMessage()), askedNanos);

@@ -207,7 +207,7 @@ final class StandbyLagReader {
             }
         }
         cutOffNames.clear();
-        Set<String> exclusions = stopExpecting(excluded, known.exclusions(), given);
+        Map<String, String> exclusions = stopExpecting(excluded, known.exclusions(), given);
         for (WalSender ended : reconnects.findEndedSenders(cascade, given.listed())) {
             if (additionalSenders.removeIf(earlier -> earlier.id().equals(ended.id()))) {
                 expected.removeOne(ended.name());
@@ -220,7 +220,7 @@ final class StandbyLagReader {
         }
         @Nullable Object[] own = position.rows().getFirst();
         // A promoted host of the list was not expected under any name, so it explains no missing standby.
-        boolean wasListed = exclusions.contains(primary.toString());
+        boolean wasListed = exclusions.containsKey(primary.toString());
         FormerStandby formerStandby =
                 new FormerStandby(StandbyNames.of(own[3], own[4]), wasListed ? FormerRole.NO_STANDBY : formerRole);
         Map<InstanceKey, LastConnection> connections =
@@ -272,13 +272,16 @@ final class StandbyLagReader {
      * Stops expecting the name of a sender that has counted before freno knew whose it is, or before its host was added to
      * the list. Returns the new value of {@link KnownStandbys#exclusions}.
      */
-    private Set<String> stopExpecting(Map<WalSender, String> excluded, Set<String> before, StandbyAddresses given) {
-        Set<String> exclusions = new HashSet<>(before);
+    private Map<String, String> stopExpecting(
+            Map<WalSender, String> excluded, Map<String, String> before, StandbyAddresses given) {
+        Map<String, String> exclusions = new HashMap<>(before);
         // A host that has left the list counts under its name again.
         Set<String> listed = given.listed().stream().map(InstanceKey::toString).collect(Collectors.toSet());
-        exclusions.removeIf(entry -> !entry.startsWith(ARCHIVER_PREFIX) && !listed.contains(entry));
+        exclusions.keySet().removeIf(entry -> !entry.startsWith(ARCHIVER_PREFIX) && !listed.contains(entry));
         excluded.forEach((sender, entry) -> {
-            boolean isNew = (listed.contains(entry) || entry.startsWith(ARCHIVER_PREFIX)) && exclusions.add(entry);
+            String name = listed.contains(entry) ? sender.name().toString() : "";
+            boolean isNew = (listed.contains(entry) || entry.startsWith(ARCHIVER_PREFIX))
+                    && exclusions.put(entry, name) == null;
             // A standby that is starting can connect more than once before it accepts a login.
             boolean wasAdditional =
                     additionalSenders.removeIf(earlier -> earlier.id().equals(sender.id())

@@ -55,7 +55,7 @@ class SavedStandbysTest {
                 Set.of("db2"),
                 null,
                 Map.of("reports", "7/00000001"),
-                Set.of("db3:5432"),
+                Map.of("db3:5432", "standby.db3"),
                 Set.of(),
                 Map.of(new InstanceKey("10.0.0.2", 5432), new KnownStandbys.LastConnection(DB2, "10.0.0.2", "1.5")));
         SavedStandbys before = open("7");
@@ -72,7 +72,14 @@ class SavedStandbysTest {
     /** Expects these standbys, after a probe has recognized the standby at a listed address. */
     private static KnownStandbys expectingBesideListedHost(String address, InstanceKey... names) {
         return new KnownStandbys(
-                "7/00000001", Set.of(names), Set.of(), null, Map.of(), Set.of(address), Set.of(), Map.of());
+                "7/00000001",
+                Set.of(names),
+                Set.of(),
+                null,
+                Map.of(),
+                Map.of(address, "standby.listed"),
+                Set.of(),
+                Map.of());
     }
 
     private static SavedStandbys probe(SavedStandbys saved, KnownStandbys found) throws IOException {

@@ -19,7 +19,7 @@ public final class DynamicSql {
     /** Stands for a part of the SQL that is known only at run time. */
     public static final String UNKNOWN = "freno_unknown";
 
-    /** An unknown part that a query may have read, and that is not quoted. It can be any SQL. */
+    /** An unknown part that comes from a user's table, and is not quoted. It can be any SQL. */
     public static final String STORED = UNKNOWN + "_stored";
 
     /** Stands for the name of the table whose trigger is running. */
@@ -27,8 +27,7 @@ public final class DynamicSql {
 
     private static final Set<String> NAMES_OF_TRIGGER_TABLE = Set.of("TG_TABLE_NAME", "TG_RELNAME", "TG_RELID");
     private static final Set<String> WORDS_BEFORE_ASSIGNMENT = Set.of("DECLARE", "BEGIN", "THEN", "ELSE", "LOOP");
-    private static final Set<String> TRIGGER_ROWS = Set.of("NEW", "OLD");
-    private static final Pattern NUMBER_OR_TRIGGER_VARIABLE = Pattern.compile("\\d|TG_");
+    private static final Set<String> QUOTING_FUNCTIONS = Set.of("QUOTE_LITERAL", "QUOTE_NULLABLE");
     private static final Pattern FORMAT_SPECIFIER = Pattern.compile("%(?:(\\d{1,2})\\$)?-?\\d*([IsL%])");
     private static final Pattern PARAMETER = Pattern.compile("\\$(\\d{1,2})\\b");
     private static final Pattern SQL_VERB = Pattern.compile("(?i)\\b(SELECT|INSERT|UPDATE|DELETE|MERGE)\\s");
@@ -37,14 +36,17 @@ public final class DynamicSql {
     private static final int MAX_FOLLOWED_VARIABLES = 1000;
 
     private final List<SqlTemplate> steps;
+    private final StoredTexts storedTexts;
     private final Set<String> followedLiterals = new HashSet<>();
     private int followedVariables;
 
     /** The variables whose text is being computed, since an assignment can append to its own variable. */
     private final Set<String> openVariables = new HashSet<>();
 
-    public DynamicSql(SqlTemplate source) {
+    /** @param readingFunctions the upper-case names of the called functions that read a user's table */
+    public DynamicSql(SqlTemplate source, Set<String> readingFunctions) {
         this.steps = source.splitStatements();
+        this.storedTexts = new StoredTexts(steps, readingFunctions);
     }
 
     /**
@@ -59,6 +61,7 @@ public final class DynamicSql {
 
     /** Returns the text of each {@code EXECUTE}. */
     public List<String> findCommands() {
+        followedVariables = 0;
         List<String> texts = new ArrayList<>();
         for (SqlTemplate step : steps) {
             for (int execute = step.findKeyword(0, "EXECUTE");
@@ -124,14 +127,13 @@ public final class DynamicSql {
         if (last == 0) {
             return operand.isKeyword(0, NAMES_OF_TRIGGER_TABLE) ? TRIGGER_TABLE : textOfVariable(operand.toString());
         }
-        boolean isFieldOfRecord = last == 2 && operand.tokenEquals(1, ".") && !operand.isKeyword(0, TRIGGER_ROWS);
-        if (isFieldOfRecord || operand.tokenEquals(0, "SELECT")) {
-            return STORED;
-        }
         int open = operand.tokenEquals(0, "(") ? 0 : 1;
-        boolean isFollowed = open == 0 || operand.isKeyword(0, Set.of("FORMAT", "CONCAT", "QUOTE_IDENT"));
-        if (!isFollowed || !operand.tokenEquals(open, "(") || operand.findClosingParenthesis(open) != last) {
-            return UNKNOWN;
+        boolean isCall = operand.tokenEquals(open, "(") && operand.findClosingParenthesis(open) == last;
+        boolean isFollowed = open == 0
+                ? !operand.tokenEquals(1, "SELECT")
+                : operand.isKeyword(0, Set.of("FORMAT", "CONCAT", "QUOTE_IDENT"));
+        if (!isCall || !isFollowed) {
+            return !operand.isKeyword(0, QUOTING_FUNCTIONS) && storedTexts.mayBeIn(operand) ? STORED : UNKNOWN;
         }
         List<String> arguments = split(slice(operand, open + 1, last), ",").stream()
                 .map(this::textOf)
@@ -167,15 +169,23 @@ public final class DynamicSql {
                 .toList();
         openVariables.remove(name);
         if (texts.isEmpty()) {
-            return NUMBER_OR_TRIGGER_VARIABLE.matcher(name).lookingAt() ? UNKNOWN : STORED;
+            return variable.equals(STORED) || storedTexts.includesName(name) ? STORED : UNKNOWN;
         }
         return String.join(" , ", texts);
     }
 
     /** Returns no tokens if this place does not assign the variable. */
-    private static SqlTemplate findAssignedValue(SqlTemplate step, int variable) {
+    private SqlTemplate findAssignedValue(SqlTemplate step, int variable) {
         if (step.isKeyword(variable - 1, Set.of("INTO", "STRICT"))) {
-            return step.of(STORED);
+            int select = step.enclosingQueryStart(variable);
+            SqlTemplate selected = step.tokenEquals(select, "SELECT")
+                    ? slice(step, select + 1, step.findKeyword(select, "INTO", "FROM"))
+                    : step.of("");
+            boolean isStored = storedTexts.mayBeIn(slice(step, variable, variable + 1));
+            return selected.isKeyword(0, Set.of("FORMAT"))
+                            && split(selected, ",").size() == 1
+                    ? selected
+                    : step.of(isStored ? STORED : UNKNOWN);
         }
         int end = step.tokens.size();
         boolean beginsStatement = variable == 0 || step.isKeyword(variable - 1, WORDS_BEFORE_ASSIGNMENT);

@@ -19,12 +19,12 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Refuses a writing PostgreSQL trigger if a routine with {@code EXECUTE} can see the chunks. The other checks cannot follow
@@ -40,8 +40,9 @@ final class DynamicTriggerCheck {
     private static final Pattern BEFORE_DELETED_TABLE = Pattern.compile("(?i)\\bDELETE\\s+FROM\\b");
 
     /** Matches stored text that stands elsewhere than in a string or in the name of a table or a channel. */
-    private static final Pattern STORED_SQL = Pattern.compile(
-            "(?i)(?<!\\b(INTO|UPDATE|FROM|NOTIFY)\\s{1,9}|[\\w.'\"])" + DynamicSql.STORED + "(?![\\w.'\"])");
+    private static final Pattern STORED_SQL =
+            Pattern.compile("(?i)(?<!\\b(INTO|UPDATE|FROM|TABLE|EXISTS|NOTIFY)\\s{1,9}|[\\w.'\"])" + DynamicSql.STORED
+                    + "(?![\\w.'\"])");
 
     private static final Pattern SYSTEM_TABLE = Pattern.compile("\"?(pg_|information_schema\\b)");
 
@@ -108,16 +109,14 @@ final class DynamicTriggerCheck {
             Routine routine = pending.pop();
             SqlCode source = visited.add(routine) ? SqlCode.ofSource(syntax, routine.source()) : null;
             if (source != null && source.sql().containsKeyword(Set.of("EXECUTE"))) {
-                SqlTemplate sql = withExecutedSql(source.sql());
+                DynamicSql dynamic = new DynamicSql(source.sql(), findReadingFunctions(source.sql()));
+                SqlTemplate sql = withExecutedSql(source.sql(), dynamic);
                 ExpressionEffects calls = ExpressionEffects.ofCalls(catalog, sql);
-                DynamicSql dynamic = new DynamicSql(source.sql());
-                List<String> commands = dynamic.findCommands();
-                boolean queriesTable = queriesTableOfUser(source.sql());
-                boolean hidesVerb =
-                        commands.stream().anyMatch(text -> text.strip().startsWith(DynamicSql.UNKNOWN))
-                                && (queriesTable || !dynamic.hasSqlInLiteral());
-                boolean hidesSql =
-                        hidesVerb || (queriesTable && commands.stream().anyMatch(STORED_SQL.asPredicate()));
+                List<String> commands =
+                        dynamic.findCommands().stream().map(String::strip).toList();
+                String hiddenVerb = dynamic.hasSqlInLiteral() ? DynamicSql.STORED : DynamicSql.UNKNOWN;
+                boolean hidesVerb = commands.stream().anyMatch(text -> text.startsWith(hiddenVerb));
+                boolean hidesSql = hidesVerb || commands.stream().anyMatch(STORED_SQL.asPredicate());
                 boolean writes = hidesVerb
                         || !source.changes().isEmpty()
                         || !calls.writingRoutines().isEmpty()
@@ -129,13 +128,18 @@ final class DynamicTriggerCheck {
         return found;
     }
 
-    /** The system catalogs hold names and types, and so no query that could see the chunks. */
-    private boolean queriesTableOfUser(SqlTemplate source) throws SQLException {
-        List<SqlTemplate> statements = withoutDeletes(source).splitStatements();
-        ExpressionEffects named = ExpressionEffects.of(catalog, source);
-        return Stream.concat(named.reads().stream().map(IndirectRead::table), named.viewDefinitions().keySet().stream())
-                .filter(table -> !SYSTEM_TABLE.matcher(table.name()).lookingAt())
-                .anyMatch(table -> statements.stream().anyMatch(sql -> queries.queriesOtherRows(sql, table)));
+    /** Returns the upper-case names of the called functions that read a user's table. */
+    private Set<String> findReadingFunctions(SqlTemplate source) throws SQLException {
+        Set<String> names = new HashSet<>();
+        for (Routine function : ExpressionEffects.ofCalls(catalog, source).calledRoutines()) {
+            if (function.source() != null
+                    && ExpressionEffects.ofRoutine(catalog, syntax, function).reads().stream()
+                            .anyMatch(read ->
+                                    !SYSTEM_TABLE.matcher(read.table().name()).lookingAt())) {
+                names.add(function.name().toUpperCase(Locale.ROOT));
+            }
+        }
+        return names;
     }
 
     private static SqlTemplate withoutDeletes(SqlTemplate sql) {
@@ -143,12 +147,12 @@ final class DynamicTriggerCheck {
     }
 
     /** The job's table and its schema stand in for the trigger's table and for an unknown schema. */
-    private SqlTemplate withExecutedSql(SqlTemplate source) {
+    private SqlTemplate withExecutedSql(SqlTemplate source, DynamicSql dynamic) {
         List<String> name = source.of(effects.table().name()).qualifiedNameAt(0);
         String table = name.get(name.size() - 1);
         String schema = name.size() > 1 ? quote(name.get(0)) + "." : "";
         StringBuilder sql = new StringBuilder(source.toString());
-        for (String text : new DynamicSql(source).findTexts()) {
+        for (String text : dynamic.findTexts()) {
             String resolved = TRIGGER_TABLE
                     .matcher(UNKNOWN_SCHEMA.matcher(text).replaceAll(Matcher.quoteReplacement(schema)))
                     .replaceAll(Matcher.quoteReplacement(quote(table)))

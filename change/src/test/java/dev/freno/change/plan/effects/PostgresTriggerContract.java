@@ -643,6 +643,11 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "DECLARE r RECORD; BEGIN FOR r IN SELECT * FROM rules LOOP EXECUTE r.action USING OLD; END LOOP; END",
                 "DECLARE r RECORD; BEGIN SELECT * INTO r FROM rules; EXECUTE 'INSERT INTO history SELECT ' || r.formula; END",
                 "DECLARE t TEXT; f TEXT; BEGIN SELECT target, formula INTO t, f FROM rules; EXECUTE format('INSERT INTO %I SELECT %s', t, f); END",
+                "DECLARE f TEXT; BEGIN SELECT formula INTO f FROM rules; EXECUTE 'INSERT INTO history SELECT ' || replace(f, ':id', OLD.id::text); END",
+                "DECLARE f TEXT; g TEXT; BEGIN SELECT formula FROM rules INTO f; g := trim(f); EXECUTE 'INSERT INTO history SELECT ' || lower(g); END",
+                "DECLARE r RECORD; BEGIN SELECT * INTO r FROM rules; EXECUTE format('INSERT INTO history SELECT %s', coalesce(r.formula, '0')); END",
+                "DECLARE q TEXT; BEGIN SELECT format('INSERT INTO history SELECT %s', formula) INTO q FROM rules; EXECUTE q; END",
+                "EXECUTE format('INSERT INTO history SELECT %s', read_formula())",
                 "EXECUTE current_setting('app.action')"
             })
     void rowTriggerThatExecutesStoredSqlNeedsTheFlag(String body) throws SQLException {
@@ -659,6 +664,10 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "DECLARE r RECORD; BEGIN SELECT * INTO r FROM rules; EXECUTE 'INSERT INTO history (' || quote_ident(r.field) || ') SELECT length(' || quote_literal(r.formula) || ')'; END",
                 "DECLARE t TEXT; BEGIN SELECT target INTO t FROM rules; EXECUTE 'NOTIFY ' || t; UPDATE tally SET flag = true; END",
                 "DECLARE c TEXT; BEGIN SELECT attname INTO c FROM pg_attribute WHERE attrelid = 'history'::regclass AND attnum = 1; EXECUTE 'INSERT INTO history (' || c || ') VALUES (1)'; END",
+                "DECLARE t TEXT; BEGIN SELECT target INTO t FROM rules; EXECUTE 'CREATE TABLE IF NOT EXISTS ' || t || ' ()'; UPDATE tally SET flag = true; END",
+                "DECLARE c TEXT; BEGIN PERFORM FROM rules; SELECT attname INTO c FROM pg_attribute WHERE attrelid = 'history'::regclass AND attnum = 1; EXECUTE format('INSERT INTO history (%s) VALUES (1)', c); END",
+                "DECLARE q TEXT; BEGIN SELECT format('INSERT INTO %I VALUES (1)', target) INTO q FROM rules; EXECUTE q; END",
+                "DECLARE k INT; BEGIN SELECT length(target) INTO k FROM rules; EXECUTE format('INSERT INTO history VALUES (%s)', k); END",
                 "DECLARE q TEXT; BEGIN SELECT format('INSERT INTO history VALUES (%L)', OLD.id) INTO q; EXECUTE q; END"
             })
     void rowTriggerThatExecutesOnlyStoredNamesAndValuesRuns(String body) throws SQLException {
@@ -668,8 +677,10 @@ abstract class PostgresTriggerContract extends EffectsContract {
     }
 
     private void createRules() throws SQLException {
-        execute("CREATE TABLE rules AS SELECT 'INSERT INTO history SELECT count(*) FROM orders' AS action,"
-                + " '(SELECT count(*) FROM orders)' AS formula, 'history' AS target, 'amount' AS field");
+        execute(
+                "CREATE TABLE rules AS SELECT 'INSERT INTO history SELECT count(*) FROM orders' AS action,"
+                        + " '(SELECT count(*) FROM orders)' AS formula, 'history' AS target, 'amount' AS field",
+                "CREATE FUNCTION read_formula() RETURNS TEXT LANGUAGE sql AS 'SELECT formula FROM rules'");
     }
 
     /** Regression: the job ended with 0, because these queries had no syntax tree in which their join would have shown. */

@@ -1,0 +1,102 @@
+package dev.freno.change.syntax;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * The variables, columns and functions of a PL/pgSQL routine that can yield a text from a user's table. Such a text can be any
+ * SQL. In contrast, the system catalogs yield only names and types.
+ */
+final class StoredTexts {
+    private static final Pattern SYSTEM_TABLE = Pattern.compile("(?i)pg_|information_schema$");
+    private static final Pattern NAME = Pattern.compile("[\\p{L}_][\\p{L}\\w$]*");
+    private static final Set<String> TRIGGER_ROWS = Set.of("NEW", "OLD");
+    private static final Set<String> TYPES_WITHOUT_SQL =
+            Set.of("SMALLINT", "INT", "INTEGER", "BIGINT", "INT4", "INT8", "NUMERIC", "BOOLEAN", "OID", "REGCLASS");
+    private static final Set<String> KEYWORDS =
+            Set.of("SELECT", "DISTINCT", "INTO", "STRICT", "AS", "CASE", "WHEN", "THEN", "ELSE", "END", "NULL");
+
+    /** In upper case. */
+    private final Set<String> names;
+
+    StoredTexts(List<SqlTemplate> steps, Set<String> readingFunctions) {
+        this.names = new HashSet<>(readingFunctions);
+        steps.forEach(this::addResultsOfQueries);
+        steps.forEach(this::addAssignedVariable);
+        steps.forEach(this::removeNumber);
+    }
+
+    boolean includesName(String upperCaseName) {
+        return names.contains(upperCaseName);
+    }
+
+    /** Returns whether an expression has one of the names, or a query of a user's table. */
+    boolean mayBeIn(SqlTemplate expression) {
+        int end = expression.tokens.size();
+        return queriesTableOfUser(expression, 0, end)
+                || IntStream.range(0, end).anyMatch(i -> names.contains(nameAt(expression, i)));
+    }
+
+    /** Adds the selected columns, and the variables that receive them. */
+    private void addResultsOfQueries(SqlTemplate step) {
+        for (int i = 0; i < step.tokens.size(); i++) {
+            if (step.tokens.get(i).group() >= 0 || !step.isKeyword(i, Set.of("SELECT", "FOR", "FETCH"))) {
+                continue;
+            }
+            int end = step.findKeyword(i, "LOOP");
+            if (step.tokenEquals(i, "FETCH") || queriesTableOfUser(step, i, end)) {
+                addNames(step, i + 1, step.findKeyword(i, "FROM", "IN"));
+                int into = step.findKeyword(i, "INTO");
+                addNames(step, into + 1, Math.min(end, step.findKeyword(into, "FROM", "WHERE")));
+            }
+        }
+    }
+
+    /** Follows {@code q := replace(template, …)} in the order of the source. */
+    private void addAssignedVariable(SqlTemplate step) {
+        for (int i = 1; i < step.tokens.size(); i++) {
+            if (step.tokenEquals(i, ":")
+                    && step.tokenEquals(i + 1, "=")
+                    && !step.containsKeyword(Set.of("FORMAT", "QUOTE_IDENT", "QUOTE_LITERAL", "QUOTE_NULLABLE"))
+                    && mayBeIn(step.of(step.textOfTokenRange(i, step.tokens.size())))) {
+                addNames(step, i - 1, i);
+            }
+        }
+    }
+
+    private void removeNumber(SqlTemplate step) {
+        int declare = step.findKeyword(0, "DECLARE");
+        int variable = declare < step.tokens.size() ? declare + 1 : 0;
+        if (step.isKeyword(variable + 1, TYPES_WITHOUT_SQL)) {
+            names.remove(nameAt(step, variable));
+        }
+    }
+
+    private void addNames(SqlTemplate step, int from, int to) {
+        IntStream.range(from, to)
+                .filter(i -> !step.tokenEquals(i + 1, "(") && !step.isKeyword(i, KEYWORDS))
+                .mapToObj(i -> nameAt(step, i))
+                .filter(name -> NAME.matcher(name).matches() && !name.startsWith("TG_"))
+                .forEach(names::add);
+    }
+
+    private static boolean queriesTableOfUser(SqlTemplate sql, int from, int to) {
+        return IntStream.range(from, to)
+                .filter(i -> sql.isKeyword(i, Set.of("FROM", "JOIN")) && sql.enclosingQueryStart(i) >= 0)
+                .filter(i -> !sql.tokenEquals(i + 1, "(") && !sql.tokenEquals(i + 2, "("))
+                .anyMatch(i -> !SYSTEM_TABLE.matcher(nameAt(sql, i + 1)).lookingAt());
+    }
+
+    /** Returns no name for {@code NEW}, {@code OLD} and their fields, nor past the last token. */
+    private static String nameAt(SqlTemplate sql, int token) {
+        boolean isOfTriggerRow = sql.isKeyword(token, TRIGGER_ROWS)
+                || (sql.tokenEquals(token - 1, ".") && sql.isKeyword(token - 2, TRIGGER_ROWS));
+        return token >= sql.tokens.size() || isOfTriggerRow
+                ? ""
+                : sql.tokens.get(token).text().toUpperCase(Locale.ROOT);
+    }
+}

@@ -363,7 +363,8 @@ class DiscoveryPostgresIT {
     void storeThatChangesBetweenAListAndSeedsStillExpectsAStoppedStandby(boolean beginsWithList) {
         try (PostgresCluster cluster = startCluster(1)) {
             String list = storeWithList("app", cluster.primary());
-            String seeds = SeededNode.postgresStores(cluster.primary().address());
+            String seeds =
+                    SeededNode.postgresStores("localhost:" + cluster.primary().port());
             try (SeededNode node = SeededNode.startAlone(directory, beginsWithList ? list : seeds)) {
                 node.awaitHost("standby.standby0");
             }

@@ -85,13 +85,20 @@ public final class KnownServersDirectory {
             Path ownFile, String systemId, Set<InstanceKey> addresses, Predicate<KnownCluster> matches) {
         Predicate<Path> isConfigured = file ->
                 String.valueOf(file.getFileName()).endsWith(SUFFIX) && !formerStores.isOfFormerStore(file, SUFFIX);
-        List<KnownCluster> ofConfiguredStores = listFiles(systemId)
-                .filter(file -> !file.equals(ownFile) && mayHaveAny(file, addresses) && isConfigured.test(file))
-                .filter(file -> !hasNewerFileOfStore(file, systemId) || isOfSameStore(file, ownFile))
+        // A store's own standbys also apply if it has another address of the primary now.
+        Stream<KnownCluster> ofSameStore = listFilesOfSameStore(ownFile, systemId)
                 .flatMap(this::read)
                 .map(SavedCluster::cluster)
-                .filter(matches)
-                .toList();
+                .filter(own -> own.standbys().systemIdAndTimeline().startsWith(systemId + "/"));
+        Stream<KnownCluster> ofOtherStores = listFiles(systemId)
+                .filter(file -> mayHaveAny(file, addresses) && isConfigured.test(file))
+                .filter(file -> !Objects.equals(file.getFileName(), ownFile.getFileName()))
+                .filter(file -> !hasNewerFileOfStore(file, systemId))
+                .flatMap(this::read)
+                .map(SavedCluster::cluster)
+                .filter(matches);
+        List<KnownCluster> ofConfiguredStores =
+                Stream.concat(ofSameStore, ofOtherStores).toList();
         if (!ofConfiguredStores.isEmpty()) {
             return ofConfiguredStores;
         }
@@ -109,13 +116,15 @@ public final class KnownServersDirectory {
     /** A PostgreSQL store that has changed between a list and seeds has two files, and writes only one of them. */
     boolean hasNewerFileOfStore(Path file, String systemId) {
         long modifiedMillis = file.toFile().lastModified();
-        return listDirectories(systemId)
-                .map(parent -> parent.resolve(String.valueOf(file.getFileName())))
-                .anyMatch(other -> !other.equals(file) && other.toFile().lastModified() > modifiedMillis);
+        return listFilesOfSameStore(file, systemId)
+                .anyMatch(other -> other.toFile().lastModified() > modifiedMillis);
     }
 
-    private static boolean isOfSameStore(Path file, Path other) {
-        return Objects.equals(file.getFileName(), other.getFileName());
+    /** Returns the other file that the store of a file can have, which need not exist. */
+    private Stream<Path> listFilesOfSameStore(Path file, String systemId) {
+        return listDirectories(systemId)
+                .map(parent -> parent.resolve(String.valueOf(file.getFileName())))
+                .filter(other -> !other.equals(file));
     }
 
     private Stream<Path> listDirectories(String systemId) {

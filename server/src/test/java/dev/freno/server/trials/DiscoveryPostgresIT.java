@@ -458,7 +458,7 @@ class DiscoveryPostgresIT {
     @Test
     void storeForAPromotedCopyExpectsNoStandbyOfTheOriginal() {
         try (PostgresCluster cluster = startCluster(2)) {
-            try (SeededNode node = SeededNode.startAlone(directory, storeWithList("app", cluster.primary()))) {
+            try (SeededNode node = SeededNode.startAlone(directory, storeWithList("original", cluster.primary()))) {
                 node.awaitHost("standby.standby1");
             }
             cluster.standby(0).execute("select pg_promote()");

@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
  * SQL. In contrast, the system catalogs yield only names and types.
  */
 final class StoredTexts {
-    private static final Pattern SYSTEM_TABLE = Pattern.compile("(?i)pg_|information_schema$");
     private static final Pattern NAME = Pattern.compile("[\\p{L}_][\\p{L}\\w$]*");
     private static final Set<String> TRIGGER_ROWS = Set.of("NEW", "OLD");
     private static final Set<String> TYPES_WITHOUT_SQL =
@@ -88,7 +87,7 @@ final class StoredTexts {
         return IntStream.range(from, to)
                 .filter(i -> sql.isKeyword(i, Set.of("FROM", "JOIN")) && sql.enclosingQueryStart(i) >= 0)
                 .filter(i -> !sql.tokenEquals(i + 1, "(") && !sql.tokenEquals(i + 2, "("))
-                .anyMatch(i -> !SYSTEM_TABLE.matcher(nameAt(sql, i + 1)).lookingAt());
+                .anyMatch(i -> !SystemCatalogs.includes(sql.qualifiedNameAt(i + 1)));
     }
 
     /** Returns no name for {@code NEW}, {@code OLD} and their fields, nor past the last token. */

@@ -13,6 +13,7 @@ import dev.freno.change.sql.RefusedException.Reason;
 import dev.freno.change.syntax.DynamicSql;
 import dev.freno.change.syntax.SqlTemplate;
 import dev.freno.change.syntax.SqlTokenizer;
+import dev.freno.change.syntax.SystemCatalogs;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,8 +44,6 @@ final class DynamicTriggerCheck {
     private static final Pattern STORED_SQL =
             Pattern.compile("(?i)(?<!\\b(INTO|UPDATE|FROM|TABLE|EXISTS|NOTIFY)\\s{1,9}|[\\w.'\"])" + DynamicSql.STORED
                     + "(?![\\w.'\"])");
-
-    private static final Pattern SYSTEM_TABLE = Pattern.compile("\"?(pg_|information_schema\\b)");
 
     /**
      * A routine that has {@code EXECUTE}.
@@ -134,8 +133,8 @@ final class DynamicTriggerCheck {
         for (Routine function : ExpressionEffects.ofCalls(catalog, source).calledRoutines()) {
             if (function.source() != null
                     && ExpressionEffects.ofRoutine(catalog, syntax, function).reads().stream()
-                            .anyMatch(read ->
-                                    !SYSTEM_TABLE.matcher(read.table().name()).lookingAt())) {
+                            .anyMatch(read -> !SystemCatalogs.includes(
+                                    source.of(read.table().name()).qualifiedNameAt(0)))) {
                 names.add(function.name().toUpperCase(Locale.ROOT));
             }
         }

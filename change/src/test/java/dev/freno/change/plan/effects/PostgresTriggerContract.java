@@ -676,6 +676,21 @@ abstract class PostgresTriggerContract extends EffectsContract {
         triggerThatKeepsTheValuesOfItsChunkInPlaceRuns("FOR EACH ROW", body);
     }
 
+    /** Regression: freno took each table whose name begins with pg_ for a system catalog, which yields no SQL. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DECLARE f TEXT; BEGIN SELECT formula INTO f FROM pg_formulas; EXECUTE 'INSERT INTO history SELECT ' || f; END",
+                "EXECUTE 'INSERT INTO history SELECT ' || read_pg_formula()"
+            })
+    void rowTriggerThatExecutesSqlFromATableNamedLikeACatalogNeedsTheFlag(String body) throws SQLException {
+        execute(
+                "CREATE TABLE pg_formulas AS SELECT '(SELECT count(*) FROM orders)' AS formula",
+                "CREATE FUNCTION read_pg_formula() RETURNS TEXT LANGUAGE sql AS 'SELECT formula FROM pg_formulas'");
+
+        triggerThatPassesOnAValueOfItsChunkNeedsTheFlag("FOR EACH ROW", body);
+    }
+
     private void createRules() throws SQLException {
         execute(
                 "CREATE TABLE rules AS SELECT 'INSERT INTO history SELECT count(*) FROM orders' AS action,"

@@ -143,6 +143,19 @@ public interface Catalog {
      */
     List<Routine> routines(Collection<Name> names) throws SQLException;
 
+    /** Returns the names of the columns that hold text or JSON, in the tables that have a PostgreSQL trigger of this name. */
+    default List<String> textColumnsOfTrigger(Routine trigger) throws SQLException {
+        return List.of();
+    }
+
+    /**
+     * Returns the variables by which a PostgreSQL routine can receive SQL: the names and numbers, such as {@code $1}, of a
+     * function's text parameters, or {@code TG_ARGV} if an argument of a trigger has a parenthesis, as each subquery does.
+     */
+    default List<String> textParameters(Routine routine) throws SQLException {
+        return List.of();
+    }
+
     /**
      * Returns the user-defined operators and casts, and the functions that attribute notation can call.
      *

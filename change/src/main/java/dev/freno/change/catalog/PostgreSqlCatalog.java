@@ -268,6 +268,16 @@ final class PostgreSqlCatalog implements Catalog {
     }
 
     @Override
+    public List<String> textColumnsOfTrigger(Routine trigger) throws SQLException {
+        return routines.findTextColumns(trigger);
+    }
+
+    @Override
+    public List<String> textParameters(Routine routine) throws SQLException {
+        return routines.findTextParameters(routine);
+    }
+
+    @Override
     public List<ImplicitCall> implicitCalls(Set<String> attributes) throws SQLException {
         return routines.findImplicitCalls(attributes, oids.values());
     }

@@ -92,6 +92,20 @@ final class PostgreSqlRoutines {
             SELECT rulename, substring(pg_get_ruledef(oid) FROM '\\m(?:WHERE|DO)\\M.*') AS source FROM pg_rewrite
             WHERE ev_class IN (SELECT id FROM part) AND ev_type::text = ?""";
 
+    private static final String TEXT_TYPES =
+            "(SELECT oid FROM pg_type WHERE typcategory = 'S' OR typname IN ('json', 'jsonb', 'hstore', '_text', '_varchar'))";
+
+    private static final String TEXT_COLUMNS = "SELECT DISTINCT attname FROM pg_trigger JOIN pg_attribute"
+            + " ON attrelid = tgrelid WHERE tgname = ? AND atttypid IN " + TEXT_TYPES;
+
+    private static final String TEXT_PARAMETERS =
+            "SELECT DISTINCT unnest(ARRAY[coalesce(proargnames[n], ''), '$' || n])"
+                    + " FROM pg_proc, unnest(coalesce(proallargtypes, proargtypes::oid[])) WITH ORDINALITY AS parameter (type, n)"
+                    + " WHERE proname = ? AND type IN " + TEXT_TYPES;
+
+    private static final String ARGUMENTS_WITH_SQL =
+            "SELECT DISTINCT 'TG_ARGV' FROM pg_trigger WHERE tgname = ? AND encode(tgargs, 'escape') LIKE '%(%'";
+
     /** The functions that are harmless, although their declaration does not show it. */
     private static final Map<String, Behavior> EXCEPTIONS = new HashMap<>();
 
@@ -227,6 +241,15 @@ final class PostgreSqlRoutines {
                     row.getOrDefault("source", "")));
         }
         return triggers;
+    }
+
+    List<String> findTextColumns(Routine trigger) throws SQLException {
+        return queries.column(TEXT_COLUMNS, trigger.name());
+    }
+
+    List<String> findTextParameters(Routine routine) throws SQLException {
+        return queries.column(
+                routine.kind() == Routine.Kind.FUNCTION ? TEXT_PARAMETERS : ARGUMENTS_WITH_SQL, routine.name());
     }
 
     private static Routine toFunction(Map<String, String> row) {

@@ -19,7 +19,7 @@ public final class DynamicSql {
     /** Stands for a part of the SQL that is known only at run time. */
     public static final String UNKNOWN = "freno_unknown";
 
-    /** An unknown part that comes from a user's table, and is not quoted. It can be any SQL. */
+    /** An unknown part that comes from a user's table, a setting or a caller, and is not quoted. It can be any SQL. */
     public static final String STORED = UNKNOWN + "_stored";
 
     /** Stands for the name of the table whose trigger is running. */
@@ -27,7 +27,8 @@ public final class DynamicSql {
 
     private static final Set<String> NAMES_OF_TRIGGER_TABLE = Set.of("TG_TABLE_NAME", "TG_RELNAME", "TG_RELID");
     private static final Set<String> WORDS_BEFORE_ASSIGNMENT = Set.of("DECLARE", "BEGIN", "THEN", "ELSE", "LOOP");
-    private static final Set<String> QUOTING_FUNCTIONS = Set.of("QUOTE_LITERAL", "QUOTE_NULLABLE");
+    private static final Set<String> FUNCTIONS_WITHOUT_SQL =
+            Set.of("QUOTE_LITERAL", "QUOTE_NULLABLE", "LENGTH", "CHAR_LENGTH", "MD5");
     private static final Pattern FORMAT_SPECIFIER = Pattern.compile("%(?:(\\d{1,2})\\$)?-?\\d*([IsL%])");
     private static final Pattern PARAMETER = Pattern.compile("\\$(\\d{1,2})\\b");
     private static final Pattern SQL_VERB = Pattern.compile("(?i)\\b(SELECT|INSERT|UPDATE|DELETE|MERGE)\\s");
@@ -43,10 +44,17 @@ public final class DynamicSql {
     /** The variables whose text is being computed, since an assignment can append to its own variable. */
     private final Set<String> openVariables = new HashSet<>();
 
-    /** @param readingFunctions the upper-case names of the called functions that read a user's table */
-    public DynamicSql(SqlTemplate source, Set<String> readingFunctions) {
+    /**
+     * The ways by which a text reaches a routine, as far as only the catalog shows them. All names are in upper case.
+     *
+     * @param names the routine's text parameters, and the called functions that read a user's table
+     * @param fields the text columns of the trigger's row
+     */
+    public record TextInputs(Set<String> names, Set<String> fields) {}
+
+    public DynamicSql(SqlTemplate source, TextInputs inputs) {
         this.steps = source.splitStatements();
-        this.storedTexts = new StoredTexts(steps, readingFunctions);
+        this.storedTexts = new StoredTexts(steps, inputs);
     }
 
     /**
@@ -112,11 +120,18 @@ public final class DynamicSql {
     }
 
     private String textOf(SqlTemplate expression) {
-        return split(expression, "|").stream().map(this::textOfOperand).collect(Collectors.joining());
+        return split(expression, "|").stream().map(this::textOfCastOperand).collect(Collectors.joining());
     }
 
-    private String textOfOperand(SqlTemplate withCasts) {
-        SqlTemplate operand = split(withCasts, ":").stream().findFirst().orElse(withCasts);
+    private String textOfCastOperand(SqlTemplate withCasts) {
+        List<SqlTemplate> parts = split(withCasts, ":");
+        String text = textOfOperand(parts.isEmpty() ? withCasts : parts.get(0));
+        return parts.stream().skip(1).anyMatch(type -> type.isKeyword(0, StoredTexts.TYPES_WITHOUT_SQL))
+                ? toName(text)
+                : text;
+    }
+
+    private String textOfOperand(SqlTemplate operand) {
         int last = operand.tokens.size() - 1;
         if (operand.tokens.stream().allMatch(token -> token.kind() == Token.Kind.TEXT)) {
             List<String> literals =
@@ -133,7 +148,7 @@ public final class DynamicSql {
                 ? !operand.tokenEquals(1, "SELECT")
                 : operand.isKeyword(0, Set.of("FORMAT", "CONCAT", "QUOTE_IDENT"));
         if (!isCall || !isFollowed) {
-            return !operand.isKeyword(0, QUOTING_FUNCTIONS) && storedTexts.mayBeIn(operand) ? STORED : UNKNOWN;
+            return !operand.isKeyword(0, FUNCTIONS_WITHOUT_SQL) && storedTexts.mayBeIn(operand) ? STORED : UNKNOWN;
         }
         List<String> arguments = split(slice(operand, open + 1, last), ",").stream()
                 .map(this::textOf)
@@ -146,7 +161,7 @@ public final class DynamicSql {
                 : String.join("", arguments);
     }
 
-    /** A text that is quoted as a name cannot be any other SQL. */
+    /** A text that is quoted as a name, or cast to a number, cannot be any other SQL. */
     private static String toName(String text) {
         return text.replace(STORED, UNKNOWN);
     }

@@ -8,22 +8,29 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The variables, columns and functions of a PL/pgSQL routine that can yield a text from a user's table. Such a text can be any
- * SQL. In contrast, the system catalogs yield only names and types.
+ * The variables, columns and functions of a PL/pgSQL routine that can yield a text from a user's table, a setting or a caller.
+ * Such a text can be any SQL. In contrast, the system catalogs yield only names and types.
  */
 final class StoredTexts {
     private static final Pattern NAME = Pattern.compile("[\\p{L}_][\\p{L}\\w$]*");
     private static final Set<String> TRIGGER_ROWS = Set.of("NEW", "OLD");
-    private static final Set<String> TYPES_WITHOUT_SQL =
+    static final Set<String> TYPES_WITHOUT_SQL =
             Set.of("SMALLINT", "INT", "INTEGER", "BIGINT", "INT4", "INT8", "NUMERIC", "BOOLEAN", "OID", "REGCLASS");
     private static final Set<String> KEYWORDS =
             Set.of("SELECT", "DISTINCT", "INTO", "STRICT", "AS", "CASE", "WHEN", "THEN", "ELSE", "END", "NULL");
 
+    private static final Set<String> QUOTING_FUNCTIONS =
+            Set.of("FORMAT", "QUOTE_IDENT", "QUOTE_LITERAL", "QUOTE_NULLABLE");
+
     /** In upper case. */
     private final Set<String> names;
 
-    StoredTexts(List<SqlTemplate> steps, Set<String> readingFunctions) {
-        this.names = new HashSet<>(readingFunctions);
+    private final Set<String> textFields;
+
+    StoredTexts(List<SqlTemplate> steps, DynamicSql.TextInputs inputs) {
+        this.names = new HashSet<>(inputs.names());
+        this.textFields = inputs.fields();
+        names.add("CURRENT_SETTING");
         steps.forEach(this::addResultsOfQueries);
         steps.forEach(this::addAssignedVariable);
         steps.forEach(this::removeNumber);
@@ -33,11 +40,22 @@ final class StoredTexts {
         return names.contains(upperCaseName);
     }
 
-    /** Returns whether an expression has one of the names, or a query of a user's table. */
+    /** Returns whether an expression queries a user's table, or names a variable, field or function that can yield SQL. */
     boolean mayBeIn(SqlTemplate expression) {
         int end = expression.tokens.size();
         return queriesTableOfUser(expression, 0, end)
-                || IntStream.range(0, end).anyMatch(i -> names.contains(nameAt(expression, i)));
+                || IntStream.range(0, end)
+                        .anyMatch(i -> names.contains(nameAt(expression, i)) || isTextField(expression, i));
+    }
+
+    private boolean isTextField(SqlTemplate sql, int token) {
+        return sql.isQualified(token)
+                && textFields.contains(
+                        sql.unquoteIdentifier(sql.tokens.get(token).text()).toUpperCase(Locale.ROOT));
+    }
+
+    private boolean mayBeUnquotedIn(SqlTemplate step, int from, int to) {
+        return !step.containsKeyword(QUOTING_FUNCTIONS) && mayBeIn(step.of(step.textOfTokenRange(from, to)));
     }
 
     /** Adds the selected columns, and the variables that receive them. */
@@ -47,7 +65,9 @@ final class StoredTexts {
                 continue;
             }
             int end = step.findKeyword(i, "LOOP");
-            if (step.tokenEquals(i, "FETCH") || queriesTableOfUser(step, i, end)) {
+            boolean selectsText =
+                    step.tokenEquals(i, "SELECT") && mayBeUnquotedIn(step, i, step.findKeyword(i, "FROM"));
+            if (selectsText || step.tokenEquals(i, "FETCH") || queriesTableOfUser(step, i, end)) {
                 addNames(step, i + 1, step.findKeyword(i, "FROM", "IN"));
                 int into = step.findKeyword(i, "INTO");
                 addNames(step, into + 1, Math.min(end, step.findKeyword(into, "FROM", "WHERE")));
@@ -60,8 +80,7 @@ final class StoredTexts {
         for (int i = 1; i < step.tokens.size(); i++) {
             if (step.tokenEquals(i, ":")
                     && step.tokenEquals(i + 1, "=")
-                    && !step.containsKeyword(Set.of("FORMAT", "QUOTE_IDENT", "QUOTE_LITERAL", "QUOTE_NULLABLE"))
-                    && mayBeIn(step.of(step.textOfTokenRange(i, step.tokens.size())))) {
+                    && mayBeUnquotedIn(step, i, step.tokens.size())) {
                 addNames(step, i - 1, i);
             }
         }

@@ -40,10 +40,13 @@ final class DynamicTriggerCheck {
     private static final Pattern BEFORE_QUERIED_TABLE = Pattern.compile("(?i)\\b(FROM|JOIN)\\b[\\s,]*");
     private static final Pattern BEFORE_DELETED_TABLE = Pattern.compile("(?i)\\bDELETE\\s+FROM\\b");
 
-    /** Matches stored text that stands elsewhere than in a string or in the name of a table or a channel. */
+    /** Matches stored text, unless that text is part of a string, or of the name of a table or a channel. */
     private static final Pattern STORED_SQL =
             Pattern.compile("(?i)(?<!\\b(INTO|UPDATE|FROM|TABLE|EXISTS|NOTIFY)\\s{1,9}|[\\w.'\"])" + DynamicSql.STORED
                     + "(?![\\w.'\"])");
+
+    private static final Pattern CALL_OF_UNKNOWN_ROUTINE =
+            Pattern.compile("(?i)(\\b(SELECT|CALL)\\s|=)\\s*[\\w.\"]*" + DynamicSql.UNKNOWN + "[\\w\"]*\\s*\\(");
 
     /**
      * A routine that has {@code EXECUTE}.
@@ -69,7 +72,7 @@ final class DynamicTriggerCheck {
     /** Returns the lower-case names of the trigger's routines that have {@code EXECUTE} and write. */
     Set<String> check(Routine trigger) throws SQLException {
         ExpressionEffects code = ExpressionEffects.ofRoutine(catalog, syntax, trigger);
-        List<DynamicRoutine> routines = findDynamicRoutines(code);
+        List<DynamicRoutine> routines = findDynamicRoutines(trigger, code);
         Set<String> writers = routines.stream()
                 .filter(DynamicRoutine::writes)
                 .map(DynamicRoutine::name)
@@ -100,21 +103,23 @@ final class DynamicTriggerCheck {
                         + " In chunks, it may leave other values than with the plain statement");
     }
 
-    private List<DynamicRoutine> findDynamicRoutines(ExpressionEffects trigger) throws SQLException {
+    private List<DynamicRoutine> findDynamicRoutines(Routine trigger, ExpressionEffects code) throws SQLException {
         List<DynamicRoutine> found = new ArrayList<>();
         Set<Routine> visited = new HashSet<>();
-        Deque<Routine> pending = new ArrayDeque<>(trigger.calledRoutines());
+        Deque<Routine> pending = new ArrayDeque<>(code.calledRoutines());
         while (!pending.isEmpty()) {
             Routine routine = pending.pop();
             SqlCode source = visited.add(routine) ? SqlCode.ofSource(syntax, routine.source()) : null;
             if (source != null && source.sql().containsKeyword(Set.of("EXECUTE"))) {
-                DynamicSql dynamic = new DynamicSql(source.sql(), findReadingFunctions(source.sql()));
+                DynamicSql dynamic = new DynamicSql(source.sql(), findTextInputs(trigger, routine, source.sql()));
                 SqlTemplate sql = withExecutedSql(source.sql(), dynamic);
                 ExpressionEffects calls = ExpressionEffects.ofCalls(catalog, sql);
                 List<String> commands =
                         dynamic.findCommands().stream().map(String::strip).toList();
                 String hiddenVerb = dynamic.hasSqlInLiteral() ? DynamicSql.STORED : DynamicSql.UNKNOWN;
-                boolean hidesVerb = commands.stream().anyMatch(text -> text.startsWith(hiddenVerb));
+                boolean hidesVerb = commands.stream()
+                        .anyMatch(text -> text.startsWith(hiddenVerb)
+                                || CALL_OF_UNKNOWN_ROUTINE.matcher(text).find());
                 boolean hidesSql = hidesVerb || commands.stream().anyMatch(STORED_SQL.asPredicate());
                 boolean writes = hidesVerb
                         || !source.changes().isEmpty()
@@ -127,22 +132,25 @@ final class DynamicTriggerCheck {
         return found;
     }
 
-    /** Returns the upper-case names of the called functions that read a user's table. */
-    private Set<String> findReadingFunctions(SqlTemplate source) throws SQLException {
-        Set<String> names = new HashSet<>();
+    private DynamicSql.TextInputs findTextInputs(Routine trigger, Routine routine, SqlTemplate source)
+            throws SQLException {
+        List<String> names = new ArrayList<>(catalog.textParameters(routine));
         for (Routine function : ExpressionEffects.ofCalls(catalog, source).calledRoutines()) {
             if (function.source() != null
                     && ExpressionEffects.ofRoutine(catalog, syntax, function).reads().stream()
                             .anyMatch(read -> !SystemCatalogs.includes(
                                     source.of(read.table().name()).qualifiedNameAt(0)))) {
-                names.add(function.name().toUpperCase(Locale.ROOT));
+                names.add(function.name());
             }
         }
-        return names;
+        return new DynamicSql.TextInputs(toUpperCase(names), toUpperCase(catalog.textColumnsOfTrigger(trigger)));
     }
 
-    private static SqlTemplate withoutDeletes(SqlTemplate sql) {
-        return sql.of(BEFORE_DELETED_TABLE.matcher(sql.toString()).replaceAll("DELETE"));
+    private static Set<String> toUpperCase(List<String> names) {
+        return names.stream()
+                .filter(name -> !name.isEmpty())
+                .map(name -> name.toUpperCase(Locale.ROOT))
+                .collect(Collectors.toSet());
     }
 
     /** The job's table and its schema stand in for the trigger's table and for an unknown schema. */
@@ -191,8 +199,10 @@ final class DynamicTriggerCheck {
                 tables.add(view);
             }
         }
+        String withoutDeletes =
+                BEFORE_DELETED_TABLE.matcher(routine.sql().toString()).replaceAll("DELETE");
         return readsChangedRows(routine.calls())
-                || withoutDeletes(routine.sql()).splitStatements().stream()
+                || routine.sql().of(withoutDeletes).splitStatements().stream()
                         .anyMatch(statement -> queriesUnknownTable(statement)
                                 || tables.stream().anyMatch(table -> queries.queriesOtherRows(statement, table)));
     }

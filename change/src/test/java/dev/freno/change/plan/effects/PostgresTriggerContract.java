@@ -691,6 +691,63 @@ abstract class PostgresTriggerContract extends EffectsContract {
         triggerThatPassesOnAValueOfItsChunkNeedsTheFlag("FOR EACH ROW", body);
     }
 
+    /** Regression: the job ended with 0, and the trigger recorded the counts after early chunks. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "EXECUTE 'INSERT INTO history SELECT ' || OLD.formula",
+                "DECLARE r RECORD; BEGIN r := OLD; EXECUTE format('INSERT INTO history SELECT %s', r.formula); END",
+                "DECLARE f TEXT; BEGIN SELECT OLD.formula INTO f; EXECUTE 'INSERT INTO history SELECT ' || f; END",
+                "EXECUTE 'INSERT INTO history SELECT ' || current_setting('app.formula')",
+                "PERFORM record_named(OLD.formula)",
+                "PERFORM record_unnamed(OLD.formula)",
+                "EXECUTE 'INSERT INTO history SELECT ' || TG_ARGV[0]",
+                "EXECUTE format('INSERT INTO history SELECT %I()', lower('RECOUNT'))"
+            })
+    void rowTriggerThatSplicesATextIntoItsSqlNeedsTheFlag(String body) throws SQLException {
+        createTriggerWithTexts(body, "(SELECT count(*) FROM orders)");
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "--allow-triggers");
+        assertThat(countRows("orders")).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "EXECUTE 'INSERT INTO history VALUES (' || OLD.id || ')'",
+                "EXECUTE 'INSERT INTO history SELECT length(' || quote_literal(OLD.formula) || ')'",
+                "EXECUTE 'INSERT INTO history SELECT length(''' || OLD.formula || ''')'",
+                "EXECUTE 'INSERT INTO history SELECT ' || length(OLD.formula)",
+                "EXECUTE 'INSERT INTO history SELECT length($1)' USING OLD.formula",
+                "EXECUTE 'INSERT INTO hist' || left(OLD.formula, 0) || 'ory VALUES (1)'",
+                "EXECUTE 'INSERT INTO history SELECT ' || current_setting('app.tenant')::int",
+                "EXECUTE format('INSERT INTO history SELECT length(%L)', current_setting('app.formula'))",
+                "PERFORM record_number(OLD.id, 'history')",
+                "EXECUTE 'INSERT INTO history (' || TG_ARGV[0] || ') VALUES (1)'"
+            })
+    void rowTriggerThatSplicesOnlyNamesAndValuesRuns(String body) throws SQLException {
+        createTriggerWithTexts(body, "amount");
+
+        assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT count(*), sum(amount) FROM history");
+    }
+
+    private void createTriggerWithTexts(String body, String argument) throws SQLException {
+        createRelay();
+        createTallyAndTrigger("FOR EACH ROW", body);
+        execute(
+                "ALTER TABLE orders ADD formula TEXT DEFAULT '(SELECT count(*) FROM orders)'",
+                "ALTER FUNCTION watch SET app.formula = '(SELECT count(*) FROM orders)' SET app.tenant = 7",
+                "DROP TRIGGER watch ON orders",
+                "CREATE TRIGGER watch AFTER DELETE ON orders FOR EACH ROW EXECUTE FUNCTION watch('" + argument + "')",
+                "CREATE FUNCTION record_named(f TEXT) RETURNS VOID LANGUAGE plpgsql AS"
+                        + " $$BEGIN EXECUTE 'INSERT INTO history SELECT ' || f; END$$",
+                "CREATE FUNCTION record_unnamed(TEXT) RETURNS VOID LANGUAGE plpgsql AS"
+                        + " $$BEGIN EXECUTE 'INSERT INTO history SELECT ' || $1; END$$",
+                "CREATE FUNCTION record_number(k BIGINT, t TEXT) RETURNS VOID LANGUAGE plpgsql AS"
+                        + " $$BEGIN EXECUTE 'INSERT INTO ' || t || ' SELECT ' || k; END$$");
+    }
+
     private void createRules() throws SQLException {
         execute(
                 "CREATE TABLE rules AS SELECT 'INSERT INTO history SELECT count(*) FROM orders' AS action,"

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 
 /**
  * Refuses a writing PostgreSQL trigger if a routine with {@code EXECUTE} can see the chunks. The other checks cannot follow
- * a value through such a routine.
+ * a value through such a routine, nor through one whose source freno cannot read.
  */
 final class DynamicTriggerCheck {
     /** Matches the text {@code 'UPDATE %I SET …'}, but not the {@code 'UPDATE'} that a trigger compares with {@code TG_OP}. */
@@ -72,6 +72,7 @@ final class DynamicTriggerCheck {
     /** Returns the lower-case names of the trigger's routines that have {@code EXECUTE} and write. */
     Set<String> check(Routine trigger) throws SQLException {
         ExpressionEffects code = ExpressionEffects.ofRoutine(catalog, syntax, trigger);
+        refuseRoutineWithoutSource(trigger, code);
         List<DynamicRoutine> routines = findDynamicRoutines(trigger, code);
         Set<String> writers = routines.stream()
                 .filter(DynamicRoutine::writes)
@@ -94,6 +95,21 @@ final class DynamicTriggerCheck {
             }
         }
         return writers;
+    }
+
+    private static void refuseRoutineWithoutSource(Routine trigger, ExpressionEffects code) {
+        for (Routine routine : code.calledRoutines()) {
+            if (routine.behavior() == Routine.Behavior.UNKNOWN) {
+                throw new RefusedException(
+                        Reason.NEEDS_ALL_ROWS,
+                        "the trigger " + trigger.name()
+                                + (routine.equals(trigger)
+                                        ? " has code that"
+                                        : " calls " + routine.name() + "(), whose code")
+                                + " freno cannot read. If that code reads rows that the job changes, the trigger may leave"
+                                + " other values in chunks than with the plain statement");
+            }
+        }
     }
 
     private static RefusedException refusal(Routine trigger, String cause) {

@@ -732,6 +732,25 @@ abstract class PostgresTriggerContract extends EffectsContract {
         assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT count(*), sum(amount) FROM history");
     }
 
+    /** Regression: freno printed only a note, although such a function can record the counts after early chunks. */
+    @Test
+    void afterTriggerThatCallsAFunctionWithoutSourceNeedsTheFlag() throws SQLException {
+        execute("CREATE FUNCTION in_c(TEXT, BOOL, BOOL, TEXT) RETURNS XML LANGUAGE internal AS 'query_to_xml'");
+
+        triggerThatPassesOnAValueOfItsChunkNeedsTheFlag(
+                "FOR EACH ROW", "INSERT INTO history SELECT length(in_c('TABLE orders', true, true, '')::text)");
+    }
+
+    @Test
+    void afterTriggerWithoutSourceNeedsTheFlag() throws SQLException {
+        execute(
+                "CREATE FUNCTION in_c() RETURNS trigger LANGUAGE internal AS 'suppress_redundant_updates_trigger'",
+                "CREATE TRIGGER watch AFTER DELETE ON orders FOR EACH ROW EXECUTE FUNCTION in_c()");
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "cannot read", "--allow-triggers");
+    }
+
     private void createTriggerWithTexts(String body, String argument) throws SQLException {
         createRelay();
         createTallyAndTrigger("FOR EACH ROW", body);

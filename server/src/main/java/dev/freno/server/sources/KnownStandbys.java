@@ -143,7 +143,7 @@ public record KnownStandbys(
                         other.lastConnections);
     }
 
-    /** Returns these standbys for a store that has only the given hosts, and so must expect the other listed ones by name. */
+    /** Returns a copy for a store that lists only the given hosts. That store must expect the other listed standbys by name. */
     public KnownStandbys withOnlyListed(Collection<InstanceKey> hosts) {
         Set<String> listed = hosts.stream().map(InstanceKey::toString).collect(Collectors.toSet());
         Map<String, String> remaining = new HashMap<>(exclusions);

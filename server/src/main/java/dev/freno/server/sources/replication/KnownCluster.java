@@ -68,7 +68,7 @@ record KnownCluster(
                 .toList();
     }
 
-    /** Returns whether a MySQL or MariaDB primary is one of these. An address must match, too, because a copy has the same ids. */
+    /** Returns whether both clusters have the same MySQL or MariaDB primary. A copy has the same ids, so an address must match, too. */
     boolean sharesMySqlPrimaryWith(KnownCluster found) {
         return !Collections.disjoint(listAddresses(), found.listAddresses())
                 && findPrimaries().stream()
@@ -76,7 +76,7 @@ record KnownCluster(
                                 .anyMatch(other -> ServerMatcher.isRestartOf(own.identity(), other.identity())));
     }
 
-    /** Returns whether these standbys were seen at a primary. Clusters from one base backup share their system identifier. */
+    /** Returns whether the cluster has the given primary. The address counts, because copies of a backup share the system identifier. */
     boolean hasPostgresPrimary(String systemId, InstanceKey address) {
         return standbys.systemIdAndTimeline().startsWith(systemId + "/")
                 && (servers.isEmpty()

@@ -113,7 +113,7 @@ public final class KnownServersDirectory {
                 .toList();
     }
 
-    /** A PostgreSQL store that has changed between a list and seeds has two files, and writes only one of them. */
+    /** A PostgreSQL store that has changed between a list and seeds has a file for each, and updates only the current one. */
     boolean hasNewerFileOfStore(Path file, String systemId) {
         long modifiedMillis = file.toFile().lastModified();
         return listFilesOfSameStore(file, systemId)

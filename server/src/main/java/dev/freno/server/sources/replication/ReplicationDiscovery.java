@@ -182,7 +182,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
         return mayBeNew && !found.isBlank() && !before.isContinuedBy(found) && !before.hasStandbysOf(found);
     }
 
-    /** If the store has just met its primary for the first time, returns what other stores of this node know about it. */
+    /** Returns what the node's other stores know about the primary, if this store has just met that primary for the first time. */
     private List<KnownCluster> findOtherStores(KnownCluster before, KnownCluster found) {
         boolean mayBeFirstMeeting = before.findPrimaries().isEmpty() || hasMetNewCluster(before, found);
         if ((hasMetPrimary && !mayBeFirstMeeting) || found.findPrimaries().isEmpty()) {

@@ -27,8 +27,6 @@ public final class DynamicSql {
 
     private static final Set<String> NAMES_OF_TRIGGER_TABLE = Set.of("TG_TABLE_NAME", "TG_RELNAME", "TG_RELID");
     private static final Set<String> WORDS_BEFORE_ASSIGNMENT = Set.of("DECLARE", "BEGIN", "THEN", "ELSE", "LOOP");
-    private static final Set<String> FUNCTIONS_WITHOUT_SQL =
-            Set.of("QUOTE_LITERAL", "QUOTE_NULLABLE", "LENGTH", "CHAR_LENGTH", "MD5");
     private static final Pattern FORMAT_SPECIFIER = Pattern.compile("%(?:(\\d{1,2})\\$)?-?\\d*([IsL%])");
     private static final Pattern PARAMETER = Pattern.compile("\\$(\\d{1,2})\\b");
     private static final Pattern SQL_VERB = Pattern.compile("(?i)\\b(SELECT|INSERT|UPDATE|DELETE|MERGE)\\s");
@@ -148,7 +146,7 @@ public final class DynamicSql {
                 ? !operand.tokenEquals(1, "SELECT")
                 : operand.isKeyword(0, Set.of("FORMAT", "CONCAT", "QUOTE_IDENT"));
         if (!isCall || !isFollowed) {
-            return !operand.isKeyword(0, FUNCTIONS_WITHOUT_SQL) && storedTexts.mayBeIn(operand) ? STORED : UNKNOWN;
+            return storedTexts.mayBeIn(operand) ? STORED : UNKNOWN;
         }
         List<String> arguments = split(slice(operand, open + 1, last), ",").stream()
                 .map(this::textOf)

@@ -22,6 +22,9 @@ final class StoredTexts {
     private static final Set<String> QUOTING_FUNCTIONS =
             Set.of("FORMAT", "QUOTE_IDENT", "QUOTE_LITERAL", "QUOTE_NULLABLE");
 
+    private static final Set<String> FUNCTIONS_WITHOUT_SQL =
+            Set.of("QUOTE_LITERAL", "QUOTE_NULLABLE", "LENGTH", "CHAR_LENGTH", "MD5");
+
     /** In upper case. */
     private final Set<String> names;
 
@@ -40,12 +43,24 @@ final class StoredTexts {
         return names.contains(upperCaseName);
     }
 
-    /** Returns whether an expression queries a user's table, or names a variable, field or function that can yield SQL. */
+    /** Returns whether an expression can yield SQL. A text that it only quotes, measures or tests in a {@code CASE} cannot. */
     boolean mayBeIn(SqlTemplate expression) {
-        int end = expression.tokens.size();
-        return queriesTableOfUser(expression, 0, end)
-                || IntStream.range(0, end)
-                        .anyMatch(i -> names.contains(nameAt(expression, i)) || isTextField(expression, i));
+        boolean isInCondition = false;
+        int i = 0;
+        while (i < expression.tokens.size()) {
+            isInCondition = expression.isKeyword(i, Set.of("CASE", "WHEN"))
+                    || (isInCondition && !expression.tokenEquals(i, "THEN"));
+            if (!isInCondition
+                    && (queriesTableOfUser(expression, i, i + 1)
+                            || names.contains(nameAt(expression, i))
+                            || isTextField(expression, i))) {
+                return true;
+            }
+            boolean skipsArguments =
+                    expression.isKeyword(i, FUNCTIONS_WITHOUT_SQL) && expression.tokenEquals(i + 1, "(");
+            i = Math.max(i, skipsArguments ? expression.findClosingParenthesis(i + 1) : i) + 1;
+        }
+        return false;
     }
 
     private boolean isTextField(SqlTemplate sql, int token) {

@@ -40,10 +40,11 @@ final class DynamicTriggerCheck {
     private static final Pattern BEFORE_QUERIED_TABLE = Pattern.compile("(?i)\\b(FROM|JOIN)\\b[\\s,]*");
     private static final Pattern BEFORE_DELETED_TABLE = Pattern.compile("(?i)\\bDELETE\\s+FROM\\b");
 
-    /** Matches stored text, unless that text is part of a string, or of the name of a table or a channel. */
-    private static final Pattern STORED_SQL =
-            Pattern.compile("(?i)(?<!\\b(INTO|UPDATE|FROM|TABLE|EXISTS|NOTIFY)\\s{1,9}|[\\w.'\"])" + DynamicSql.STORED
-                    + "(?![\\w.'\"])");
+    /** Matches stored text, unless that text is part of the name of a table or a channel. */
+    private static final Pattern STORED_SQL = Pattern.compile(
+            "(?i)(?<!\\b(INTO|UPDATE|FROM|TABLE|EXISTS|NOTIFY)\\s{1,9}|[\\w.\"])" + DynamicSql.STORED + "(?![\\w.\"])");
+
+    private static final Pattern STRING = Pattern.compile("'[^']*'");
 
     private static final Pattern CALL_OF_UNKNOWN_ROUTINE =
             Pattern.compile("(?i)(\\b(SELECT|CALL)\\s|=)\\s*[\\w.\"]*" + DynamicSql.UNKNOWN + "[\\w\"]*\\s*\\(");
@@ -136,7 +137,10 @@ final class DynamicTriggerCheck {
                 boolean hidesVerb = commands.stream()
                         .anyMatch(text -> text.startsWith(hiddenVerb)
                                 || CALL_OF_UNKNOWN_ROUTINE.matcher(text).find());
-                boolean hidesSql = hidesVerb || commands.stream().anyMatch(STORED_SQL.asPredicate());
+                boolean hidesSql = hidesVerb
+                        || commands.stream()
+                                .map(text -> STRING.matcher(text).replaceAll("''"))
+                                .anyMatch(STORED_SQL.asPredicate());
                 boolean writes = hidesVerb
                         || !source.changes().isEmpty()
                         || !calls.writingRoutines().isEmpty()

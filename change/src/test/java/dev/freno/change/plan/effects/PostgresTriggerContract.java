@@ -723,6 +723,9 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "EXECUTE 'INSERT INTO hist' || left(OLD.formula, 0) || 'ory VALUES (1)'",
                 "EXECUTE 'INSERT INTO history SELECT ' || current_setting('app.tenant')::int",
                 "EXECUTE format('INSERT INTO history SELECT length(%L)', current_setting('app.formula'))",
+                "EXECUTE 'INSERT INTO history SELECT length(' || coalesce(quote_literal(OLD.formula), 'NULL') || ')'",
+                "EXECUTE 'INSERT INTO history SELECT ' || CASE WHEN OLD.formula = '' THEN 1 ELSE 2 END",
+                "EXECUTE 'INSERT INTO history SELECT length(''it was ' || OLD.formula || ' then'')'",
                 "PERFORM record_number(OLD.id, 'history')",
                 "EXECUTE 'INSERT INTO history (' || TG_ARGV[0] || ') VALUES (1)'"
             })

@@ -150,7 +150,7 @@ public interface Catalog {
 
     /**
      * Returns the variables by which a PostgreSQL routine can receive SQL: the names and numbers, such as {@code $1}, of a
-     * function's text parameters, or {@code TG_ARGV} if an argument of a trigger has a parenthesis, as each subquery does.
+     * function's text parameters, or {@code TG_ARGV} if an argument of a trigger looks like a query or a call.
      */
     default List<String> textParameters(Routine routine) throws SQLException {
         return List.of();

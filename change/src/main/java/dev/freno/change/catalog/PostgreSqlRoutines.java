@@ -104,7 +104,7 @@ final class PostgreSqlRoutines {
                     + " WHERE proname = ? AND type IN " + TEXT_TYPES;
 
     private static final String ARGUMENTS_WITH_SQL =
-            "SELECT DISTINCT 'TG_ARGV' FROM pg_trigger WHERE tgname = ? AND encode(tgargs, 'escape') LIKE '%(%'";
+            "SELECT DISTINCT 'TG_ARGV' FROM pg_trigger WHERE tgname = ? AND encode(tgargs, 'escape') ~* '[(]|(select|from|table)[[:space:]]'";
 
     /** The functions that are harmless, although their declaration does not show it. */
     private static final Map<String, Behavior> EXCEPTIONS = new HashMap<>();

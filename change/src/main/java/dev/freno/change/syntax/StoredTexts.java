@@ -25,6 +25,9 @@ final class StoredTexts {
     private static final Set<String> FUNCTIONS_WITHOUT_SQL =
             Set.of("QUOTE_LITERAL", "QUOTE_NULLABLE", "LENGTH", "CHAR_LENGTH", "MD5");
 
+    private static final Set<String> FUNCTIONS_WITH_ANY_TEXT =
+            Set.of("CURRENT_SETTING", "TO_JSON", "TO_JSONB", "ROW_TO_JSON", "HSTORE");
+
     /** In upper case. */
     private final Set<String> names;
 
@@ -33,8 +36,9 @@ final class StoredTexts {
     StoredTexts(List<SqlTemplate> steps, DynamicSql.TextInputs inputs) {
         this.names = new HashSet<>(inputs.names());
         this.textFields = inputs.fields();
-        names.add("CURRENT_SETTING");
+        names.addAll(FUNCTIONS_WITH_ANY_TEXT);
         steps.forEach(this::addResultsOfQueries);
+        steps.forEach(this::addResultsOfExecute);
         steps.forEach(this::addAssignedVariable);
         steps.forEach(this::removeNumber);
     }
@@ -88,6 +92,11 @@ final class StoredTexts {
                 addNames(step, into + 1, Math.min(end, step.findKeyword(into, "FROM", "WHERE")));
             }
         }
+    }
+
+    private void addResultsOfExecute(SqlTemplate step) {
+        int into = step.findKeyword(step.findKeyword(0, "EXECUTE"), "INTO");
+        addNames(step, into + 1, step.findKeyword(into, "USING"));
     }
 
     /** Follows {@code q := replace(template, …)} in the order of the source. */

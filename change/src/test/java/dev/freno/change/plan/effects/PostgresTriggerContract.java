@@ -699,6 +699,9 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "DECLARE r RECORD; BEGIN r := OLD; EXECUTE format('INSERT INTO history SELECT %s', r.formula); END",
                 "DECLARE f TEXT; BEGIN SELECT OLD.formula INTO f; EXECUTE 'INSERT INTO history SELECT ' || f; END",
                 "EXECUTE 'INSERT INTO history SELECT ' || current_setting('app.formula')",
+                "EXECUTE 'INSERT INTO history SELECT ' || (to_jsonb(OLD) ->> 'formula')",
+                "EXECUTE 'INSERT INTO history SELECT ' || CASE WHEN OLD.id > 0 THEN OLD.formula ELSE '0' END",
+                "DECLARE f TEXT; BEGIN EXECUTE 'SELECT ($1).formula' INTO f USING OLD; EXECUTE 'INSERT INTO history SELECT ' || f; END",
                 "PERFORM record_named(OLD.formula)",
                 "PERFORM record_unnamed(OLD.formula)",
                 "EXECUTE 'INSERT INTO history SELECT ' || TG_ARGV[0]",
@@ -733,6 +736,15 @@ abstract class PostgresTriggerContract extends EffectsContract {
         createTriggerWithTexts(body, "amount");
 
         assertSameAsPlain("DELETE FROM orders WHERE id > 10", "SELECT count(*), sum(amount) FROM history");
+    }
+
+    @Test
+    void rowTriggerWithAQueryAsItsArgumentNeedsTheFlag() throws SQLException {
+        createTriggerWithTexts(
+                "EXECUTE 'INSERT INTO history ' || TG_ARGV[0]", "SELECT id FROM orders ORDER BY id DESC LIMIT 1");
+
+        assertThatThrownBy(() -> run("DELETE FROM orders WHERE id > 10"))
+                .hasMessageContainingAll("the trigger watch", "--allow-triggers");
     }
 
     /** Regression: freno printed only a note, although such a function can record the counts after early chunks. */

@@ -16,8 +16,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What host discovery by replication has found besides the hosts of a store.
+ * What host discovery by replication has found about a store.
  *
+ * @param hosts the hosts of the last round. After a reload, the store can also have hosts of its former list
  * @param replicas the hosts that freno has logged in to, and that were replicas when they last answered
  * @param problems the reasons why the hosts may be incomplete; each one refuses checks
  * @param assumedPrimary the server that the store treats as if {@code Primary} named it, because its replication status
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param standbys the names of the PostgreSQL standbys, which the store's probes update and discovery saves
  */
 public record ReplicationFindings(
+        Set<InstanceKey> hosts,
         List<InstanceKey> replicas,
         List<Problem> problems,
         @Nullable InstanceKey assumedPrimary,
@@ -47,6 +49,7 @@ public record ReplicationFindings(
     public static final String SERVER_ID_PREFIX = "server-id-";
 
     public ReplicationFindings {
+        hosts = Set.copyOf(hosts);
         replicas = List.copyOf(replicas);
         problems = List.copyOf(problems);
         forgotten = Set.copyOf(forgotten);

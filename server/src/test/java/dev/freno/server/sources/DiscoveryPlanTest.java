@@ -71,7 +71,8 @@ class DiscoveryPlanTest {
 
         @Override
         public DiscoveredHosts fetchHosts(Duration deadline) {
-            var findings = new ReplicationFindings(List.of(), problems, null, Set.of(), List.of(), Map.of(), standbys);
+            var findings = new ReplicationFindings(
+                    Set.of(SEED), List.of(), problems, null, Set.of(), List.of(), Map.of(), standbys);
             return new DiscoveredHosts(Set.of(SEED), Map.of(), Set.of(), Set.of(), Duration.ZERO, null, findings);
         }
 

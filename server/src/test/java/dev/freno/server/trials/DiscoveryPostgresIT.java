@@ -423,6 +423,28 @@ class DiscoveryPostgresIT {
         }
     }
 
+    /** Regression: the store kept the standby only as a host of the former list, which leaves when it stops answering. */
+    @Test
+    void standbyThatStopsAfterAReloadFromAListToSeedsHoldsJobs() {
+        try (PostgresCluster cluster = startCluster(1);
+                SeededNode node =
+                        SeededNode.startAlone(directory, storeWithList("app", cluster.primary(), cluster.standby(0)))) {
+            node.awaitAllowed();
+            node.reload(SeededNode.postgresStores(cluster.primary().address()));
+            node.awaitEvent("kept while they answer");
+            node.awaitAllowed();
+
+            cluster.standby(0).stop();
+
+            eventually(
+                    "the end of the listed host",
+                    () -> !node.hasHost(cluster.standby(0).address()));
+            node.expectRefusalWithoutAny200("standby.standby0");
+            node.run("forget-host", "standby.standby0");
+            node.awaitAllowed();
+        }
+    }
+
     /** Regression: the store read only its outdated file, or gave that file's retired standby to a new store. */
     @Test
     void storeThatHasChangedToSeedsAndBackUsesItsLatestStandbys() {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.FreePorts;
+import dev.freno.server.ConfigReloader;
 import dev.freno.server.Features;
 import dev.freno.server.FrenoServer;
 import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.json.JsonFields;
 import java.io.IOException;
@@ -82,6 +84,14 @@ final class SeededNode implements AutoCloseable {
     void restart() {
         server.close();
         server = start();
+    }
+
+    /** Starts a reload with other stores. A restart returns to the first ones. */
+    void reload(String stores) {
+        NodeConfig changed = config.withStores(ConfigLoader.parseStores(stores, Map.of(), Features.PLUGINS));
+        server.watchConfigFiles(
+                        new ConfigReloader.WatchedFiles(List.of(), () -> new ConfigResult.Loaded(changed, List.of())))
+                .reloadNow();
     }
 
     String send(String method, String path) {

@@ -376,6 +376,7 @@ public final class ReplicationDiscovery implements HostDiscoverySource, SharedSe
                 Duration.ZERO,
                 warning,
                 new ReplicationFindings(
+                        lastHosts,
                         result.replicas(),
                         result.problems(),
                         result.assumedPrimary(),

@@ -14,7 +14,7 @@ public final class SystemCatalogs {
 
     private SystemCatalogs() {}
 
-    /** @param name the parts of a table's name, with or without its schema */
+    /** Returns whether the parts of a table's name, with or without its schema, name such a catalog. */
     public static boolean includes(List<String> name) {
         String first = name.isEmpty() ? "" : name.get(0).toLowerCase(Locale.ROOT);
         return name.size() == 1

@@ -46,8 +46,9 @@ final class DynamicTriggerCheck {
 
     private static final Pattern STRING = Pattern.compile("'[^']*'");
 
-    private static final Pattern CALL_OF_UNKNOWN_ROUTINE =
-            Pattern.compile("(?i)(\\b(SELECT|CALL)\\s|=)\\s*[\\w.\"]*" + DynamicSql.UNKNOWN + "[\\w\"]*\\s*\\(");
+    /** A comma after a space does not count: it separates the texts of a variable, which may be names of tables. */
+    private static final Pattern CALL_OF_UNKNOWN_ROUTINE = Pattern.compile(
+            "(?i)(\\b(SELECT|CALL)\\s|[-+*/|=(]|\\S,)\\s*[\\w.\"]*" + DynamicSql.UNKNOWN + "[\\w\"]*\\s*\\(");
 
     /**
      * A routine that has {@code EXECUTE}.

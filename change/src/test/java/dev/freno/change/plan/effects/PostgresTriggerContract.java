@@ -702,6 +702,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "EXECUTE 'INSERT INTO history SELECT ' || (to_jsonb(OLD) ->> 'formula')",
                 "EXECUTE 'INSERT INTO history SELECT ' || CASE WHEN OLD.id > 0 THEN OLD.formula ELSE '0' END",
                 "DECLARE f TEXT; BEGIN EXECUTE 'SELECT ($1).formula' INTO f USING OLD; EXECUTE 'INSERT INTO history SELECT ' || f; END",
+                "EXECUTE 'INSERT INTO history VALUES (' || lower('RECOUNT') || '())'",
                 "PERFORM record_named(OLD.formula)",
                 "PERFORM record_unnamed(OLD.formula)",
                 "EXECUTE 'INSERT INTO history SELECT ' || TG_ARGV[0]",

@@ -50,6 +50,9 @@ final class DynamicTriggerCheck {
     private static final Pattern CALL_OF_UNKNOWN_ROUTINE = Pattern.compile(
             "(?i)(\\b(SELECT|CALL)\\s|[-+*/|=(]|\\S,)\\s*[\\w.\"]*" + DynamicSql.UNKNOWN + "[\\w\"]*\\s*\\(");
 
+    /** The functions of PostgreSQL and of its extension tablefunc that run a query from an argument. */
+    private static final Pattern QUERYING_FUNCTION = Pattern.compile("\\w+_to_xml\\w*|ts_stat|crosstab\\d?|connectby");
+
     /**
      * A routine that has {@code EXECUTE}.
      *
@@ -101,7 +104,9 @@ final class DynamicTriggerCheck {
 
     private static void refuseRoutineWithoutSource(Routine trigger, ExpressionEffects code) {
         for (Routine routine : code.calledRoutines()) {
-            if (routine.behavior() == Routine.Behavior.UNKNOWN) {
+            boolean runsQuery = routine.source() == null
+                    && QUERYING_FUNCTION.matcher(routine.name()).matches();
+            if (runsQuery || routine.behavior() == Routine.Behavior.UNKNOWN) {
                 throw new RefusedException(
                         Reason.NEEDS_ALL_ROWS,
                         "the trigger " + trigger.name()

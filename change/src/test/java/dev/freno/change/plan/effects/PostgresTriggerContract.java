@@ -703,6 +703,7 @@ abstract class PostgresTriggerContract extends EffectsContract {
                 "EXECUTE 'INSERT INTO history SELECT ' || CASE WHEN OLD.id > 0 THEN OLD.formula ELSE '0' END",
                 "DECLARE f TEXT; BEGIN EXECUTE 'SELECT ($1).formula' INTO f USING OLD; EXECUTE 'INSERT INTO history SELECT ' || f; END",
                 "EXECUTE 'INSERT INTO history VALUES (' || lower('RECOUNT') || '())'",
+                "INSERT INTO history SELECT length(query_to_xml('SELECT ' || OLD.formula, true, true, '')::text)",
                 "PERFORM record_named(OLD.formula)",
                 "PERFORM record_unnamed(OLD.formula)",
                 "EXECUTE 'INSERT INTO history SELECT ' || TG_ARGV[0]",

@@ -22,10 +22,13 @@ final class GroupRehearsal {
     private final Path directory;
     private final String secret = GroupSecret.random().reveal();
     private final List<Integer> raftPorts;
+    private final List<Integer> httpPorts;
 
     private GroupRehearsal(Path directory) throws IOException {
         this.directory = directory;
-        this.raftPorts = List.of(JvmWarmupCommand.findFreePort(), JvmWarmupCommand.findFreePort());
+        List<Integer> ports = JvmWarmupCommand.findFreePorts(4);
+        this.raftPorts = ports.subList(0, 2);
+        this.httpPorts = ports.subList(2, 4);
     }
 
     /** Runs the group in the given directory. The archive is merely less complete if the group elects nobody in time. */
@@ -54,7 +57,7 @@ final class GroupRehearsal {
              "Stores": {"MySQL": {"User": "train", "ThrottleThreshold": 1,
                "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:1"]}}}}}}
             """.formatted(
-                        JvmWarmupCommand.findFreePort(),
+                        httpPorts.get(node),
                         raftPorts.get(node),
                         raftPorts.get(0),
                         raftPorts.get(1),

@@ -72,7 +72,10 @@ final class JvmWarmupCommand implements Callable<Integer> {
                "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["127.0.0.1:1"]}},
                  "probed": {"TLS": {"Mode": "required"}, "StaticHostsSettings": {"Hosts": ["%s"]}}}}}}
             """.formatted(
-                findFreePort(), directory.resolve("raft"), GroupSecret.random().reveal(), database.address()));
+                        findFreePorts(1).getFirst(),
+                        directory.resolve("raft"),
+                        GroupSecret.random().reveal(),
+                        database.address()));
         try (FrenoServer server = startNode(file)) {
             long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
             while (!sendGetRequest(server.port(), "/leader-check").contains(" 200 ")) {
@@ -107,9 +110,18 @@ final class JvmWarmupCommand implements Callable<Integer> {
         Freno.commandLine(arguments).setOut(discarded).setErr(discarded).execute(arguments);
     }
 
-    static int findFreePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+    /** Holds each port until all are found, because the system may offer a released port again. */
+    static List<Integer> findFreePorts(int count) throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>();
+        try {
+            while (sockets.size() < count) {
+                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+            }
+            return sockets.stream().map(ServerSocket::getLocalPort).toList();
+        } finally {
+            for (ServerSocket socket : sockets) {
+                socket.close();
+            }
         }
     }
 
